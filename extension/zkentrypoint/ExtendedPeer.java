@@ -33,11 +33,17 @@ final class ExtendedPeer extends QuorumPeer {
     super.setMyid(id);
   }
 
+  /** QuorumPeer.start loads the database, which may already need an answer from the supervisor. */
+  @Override
+  public synchronized void start() {
+    Supervisor.listen(stepDown);
+    super.start();
+  }
+
   @Override
   public void run() {
     Daemons.start("DeadNodeWatch", deadNodeWatch);
     Daemons.start("ElectionWatch", new ElectionWatch(this));
-    Supervisor.listen(stepDown);
     super.run();
   }
 

@@ -1,9 +1,12 @@
 package zkentrypoint;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.jar.JarEntry;
@@ -29,6 +32,7 @@ public final class QuorumPeerMain {
       // The supervisor looks for this line (src/config/extension.ts).
       System.err.println("the zk-entrypoint extension was not loaded: " + cause);
       mainClass = args[0];
+      if (Boolean.getBoolean("zkentrypoint.asksSupervisor")) awaitSnapshotCheck();
     }
     Object serverArgs = Arrays.copyOfRange(args, 1, args.length);
     try {
@@ -36,6 +40,13 @@ public final class QuorumPeerMain {
     } catch (InvocationTargetException error) {
       throw error.getCause();
     }
+  }
+
+  /** Without the extension, nothing reports a fallback to an older snapshot, so the supervisor has to predict it. */
+  private static void awaitSnapshotCheck() throws IOException {
+    System.err.print("zk-entrypoint question 1: unextended 0\n");
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+    if (!"1 yes".equals(input.readLine())) System.exit(1);
   }
 
   /**

@@ -12,9 +12,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the supervisor before a sync can discard data (src/supervisor/jvm/extension-questions.ts). Questions go to
  * stderr, and answers come from stdin. No answer counts as yes, so with a paused supervisor the server behaves like
- * plain ZooKeeper.
+ * plain ZooKeeper. Only {@link #confirmFallback} waits for as long as it takes.
  *
- * <p>Threads: the QuorumPeer asks, under the monitor of this class. The thread SupervisorInput queues the answers.
+ * <p>Threads: the QuorumPeer asks, or at startup the main thread, under the monitor of this class. The thread
+ * SupervisorInput queues the answers.
  */
 final class Supervisor {
   private static final boolean IS_LISTENING = Boolean.getBoolean("zkentrypoint.asksSupervisor");
@@ -54,6 +55,19 @@ final class Supervisor {
   /** A server without a quorum does not answer srvr, so the supervisor cannot ask for this. */
   static void reportCommitted() {
     if (IS_LISTENING && committedZxid != 0) print(0, "committed " + Long.toUnsignedString(committedZxid));
+  }
+
+  /** Ends the JVM unless the logs after this snapshot are complete. ZooKeeper might catch an exception, and vote. */
+  static synchronized void confirmFallback(long snapshotZxid) {
+    if (!IS_LISTENING) return;
+    questionCount++;
+    print(questionCount, "fallback " + Long.toUnsignedString(snapshotZxid));
+    try {
+      if ("yes".equals(awaitAnswer(questionCount, Integer.MAX_VALUE))) return;
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+    }
+    Runtime.getRuntime().halt(1);
   }
 
   /** A leader does not wait for the answer. Its question only makes the supervisor record the new epoch at once. */

@@ -88,7 +88,7 @@ final class TrackedDatabase extends BoundedDatabase {
 
   @Override
   public long loadDataBase() throws IOException {
-    long zxid = super.loadDataBase();
+    long zxid = loadAndConfirmFallback();
     applied.recordLoad(zxid);
     getPacedTree().reportLostAcls();
     trustedRange.recordLoad(zxid);
@@ -100,6 +100,19 @@ final class TrackedDatabase extends BoundedDatabase {
       schedule.recordReplayedBytes(measureLogsAfter(snapshot.zxid));
     }
     return zxid;
+  }
+
+  /** ZooKeeper silently loads an older snapshot if it cannot read the newest (FileSnap.deserialize). */
+  private long loadAndConfirmFallback() throws IOException {
+    File newest = snapLog.findMostRecentSnapshot();
+    long newestZxid = newest == null ? -1 : Util.getZxidFromName(newest.getName(), "snapshot");
+    try {
+      return super.loadDataBase();
+    } finally {
+      // A gap can also make the replay fail, with an error that does not name the snapshot.
+      SnapshotInfo loaded = snapLog.getLastSnapshotInfo();
+      if (loaded != null && loaded.zxid < newestZxid) Supervisor.confirmFallback(loaded.zxid);
+    }
   }
 
   private long measureLogsAfter(long zxid) {

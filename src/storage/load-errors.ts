@@ -154,8 +154,16 @@ function explainIntactData(message: string, volume: LoadErrorContext): Finding |
   if (recordLength !== undefined && hasIntactRecord(Number(recordLength)))
     return createMaxBufferFinding(log, 'transaction', Number(recordLength));
   if (!message.startsWith(NO_VALID_SNAPSHOT_MESSAGE) || intactSnapshot === undefined) return undefined;
-  if (intactSnapshot.largestZnodeBytes > maxRecordBytes)
-    return createMaxBufferFinding(data, 'znode', intactSnapshot.largestZnodeBytes);
+  return explainIntactSnapshot(data, intactSnapshot, maxRecordBytes);
+}
+
+/** Explains why ZooKeeper rejects the newest snapshot in the directory `data`, although its checksum is correct. */
+export function explainIntactSnapshot(
+  data: string,
+  { largestZnodeBytes }: { readonly largestZnodeBytes: number },
+  maxRecordBytes: number,
+): Finding {
+  if (largestZnodeBytes > maxRecordBytes) return createMaxBufferFinding(data, 'znode', largestZnodeBytes);
   return createFinding('ZK-VOLUME-076', {
     subject: data,
     problem:

@@ -289,28 +289,3 @@ export function isRestoreRecord({ bytes }: LogRecord): boolean {
   const { type, sessionId } = readTxnHeader(bytes);
   return type === OpCode.closeSession && sessionId === 0n;
 }
-
-/** How many bytes at the end of a log `mayBeTruncated` needs. */
-export const LOG_TAIL_BYTES = 4_096;
-
-/**
- * Quickly checks from its last bytes whether a transaction log may be truncated. An intact log ends either
- * with at least 4 KiB of zero padding (FilePadding) or with the end-of-record byte.
- */
-export function mayBeTruncated(tail: Uint8Array): boolean {
-  const lastNonZeroIndex = tail.findLastIndex((byte) => byte !== 0);
-  return lastNonZeroIndex >= 0 && tail[lastNonZeroIndex] !== END_OF_RECORD_BYTE;
-}
-
-/** Returns the first intact record in a part of a log that begins at `fileOffset`, which may be inside a record. */
-export function findIntactRecord(bytes: Uint8Array, fileOffset: number): LogRecord | undefined {
-  if (isAllZeros(bytes)) return undefined;
-  const view = toDataView(bytes);
-  for (let position = 0; position + RECORD_PREFIX_BYTES <= bytes.length; position += 1) {
-    // The checksum is a long of which only the lower half is used.
-    if (view.getUint32(position) !== 0 || view.getUint32(position + 4) === 0) continue;
-    const record = parseRecord(bytes, view, position, fileOffset);
-    if (typeof record === 'object' && hasValidChecksum(record)) return record;
-  }
-  return undefined;
-}

@@ -50,7 +50,7 @@ export const ensembleCodes = {
     title: 'A setting is incompatible with dynamic membership',
     cause:
       '`ZK_MEMBERSHIP=dynamic` is set, but the ZooKeeper version is too old or a zoo.cfg key conflicts with dynamic membership. Old versions are refused because they cannot restrict the `reconfig` command to an authenticated user. The conflicting zoo.cfg entries are `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, `dynamicConfigFile`, `DigestAuthenticationProvider.superDigest`, `group.N` and `weight.N`.',
-    fix: 'Remove the key that the message names, or upgrade to ZooKeeper 3.8 or 3.9. If you need the key, set `ZK_MEMBERSHIP=static`.',
+    fix: 'Remove the key that the message names, or upgrade to ZooKeeper 3.8 or later. If you need the key, set `ZK_MEMBERSHIP=static`.',
   },
   'ZK-MEMBERSHIP-004': {
     severity: 'error',

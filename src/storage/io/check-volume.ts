@@ -15,7 +15,7 @@ import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile, VolumeListing } from '../data-files.ts';
 import { parseCurrentEpoch } from '../epochs.ts';
 import { isAnonymousVolume } from '../mounts.ts';
-import { NO_REACH, type Reach } from '../reach.ts';
+import { NO_REACH } from '../reach.ts';
 import { isLostEnd, lacksNeededSnapshot, type VolumeContents } from '../snapshot-findings.ts';
 import type { VolumeObservation } from '../validate-volume.ts';
 import { suggestWriteRemedy } from '../write-errors.ts';
@@ -26,14 +26,11 @@ import {
   listVolume,
 } from './list-data-files.ts';
 import { findNewestCompleteSnapshot, inspectLastSync } from './read-data-files.ts';
-import { findStartupGap, mayHaveTruncatedLog, scanLogsOnly, scanNewestLog } from './startup-chain.ts';
+import { findStartupGap, scanLogsOnly, scanNewestLog } from './startup-chain.ts';
 
 /**
- * Lists and inspects the snapshots and transaction logs. It also identifies two kinds of snapshot that
- * ZooKeeper must not load, and that startup therefore renames:
- * - a snapshot from a SNAP sync that was interrupted before the member acknowledged it;
- * - an older snapshot that is followed by a truncated log. If ZooKeeper fell back to that snapshot, it would
- *   silently skip the missing transactions.
+ * Lists and inspects the snapshots and transaction logs. It also identifies the snapshot of a SNAP sync that
+ * was interrupted before the member acknowledged it. ZooKeeper must not load that, so startup renames it.
  */
 export function readVolumeContents(
   settings: DataDirs,
@@ -44,28 +41,12 @@ export function readVolumeContents(
   const { data, log } = listVolume(settings, version);
   const { unfinished: interruptedSyncSnapshots, ...syncState } = inspectLastSync({ data, log });
   const finishedSnapshots = data.snapshots.filter((file) => !interruptedSyncSnapshots.includes(file));
-  const newestSnapshot = findNewestCompleteSnapshot({ ...data, snapshots: finishedSnapshots });
-  const findLogGapAfter = (snapshot: DataFile | undefined, recordedReach?: Reach) =>
-    findStartupGap(
-      { data: { ...data, snapshots: finishedSnapshots }, log },
-      snapshot,
-      isSoleMember,
-      recordedReach,
-    );
+  const usableDataListing = { ...data, snapshots: finishedSnapshots };
+  const listing = { data: usableDataListing, log: log === data ? usableDataListing : log };
+  const newestSnapshot = findNewestCompleteSnapshot(usableDataListing);
   // Other checks handle a volume that has nothing to load, or only corrupt snapshots.
   const isLoadable = newestSnapshot !== undefined || (finishedSnapshots.length === 0 && log.logs.length > 0);
-  const gap = findLogGapAfter(newestSnapshot?.file, isLoadable ? reach : undefined);
-  // Look for unusable older snapshots only if the logs after the newest snapshot have no gap. With such a
-  // gap, startup is refused, and all files must stay as they are.
-  const isFollowedByTruncatedLog = (file: DataFile) =>
-    file.zxid < (newestSnapshot?.file.zxid ?? 0n) && findLogGapAfter(file)?.kind === 'torn-log';
-  const staleSnapshots =
-    gap === undefined && mayHaveTruncatedLog(log) ? finishedSnapshots.filter(isFollowedByTruncatedLog) : [];
-  const usableDataListing = {
-    ...data,
-    snapshots: finishedSnapshots.filter((file) => !staleSnapshots.includes(file)),
-  };
-  const listing = { data: usableDataListing, log: log === data ? usableDataListing : log };
+  const gap = findStartupGap(listing, newestSnapshot?.file, isSoleMember, isLoadable ? reach : undefined);
   return {
     listing,
     accessError: checkAccess({ data, log }),
@@ -77,7 +58,7 @@ export function readVolumeContents(
       : undefined,
     ignoredTransactions:
       gap === undefined || isLostEnd(gap) ? scanNewestLog(log, newestSnapshot?.file) : undefined,
-    unusableSnapshots: [...interruptedSyncSnapshots, ...staleSnapshots].map(({ name }) => name),
+    unusableSnapshots: interruptedSyncSnapshots.map(({ name }) => name),
   };
 }
 

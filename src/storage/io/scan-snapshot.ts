@@ -1,3 +1,4 @@
+import { promises } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
@@ -55,15 +56,32 @@ export async function scanSnapshot(
   return sink.end();
 }
 
+/** A start without the Java extension needs the same summary twice: for the fallback check, and for the ACLs. */
+let lastIntactFile: { readonly key: string; readonly summary: SnapshotSummary } | undefined;
+
 /**
  * Verifies and summarizes a snapshot file without blocking the supervisor. Returns undefined if it is incomplete,
  * corrupt or unreadable.
  */
-export function summarizeSnapshotFile(
+export async function summarizeSnapshotFile(
   directory: string,
   file: DataFile,
 ): Promise<SnapshotSummary | undefined> {
-  return scanSnapshot(file, readChunksAsync(join(directory, file.name))).catch(() => undefined);
+  const path = join(directory, file.name);
+  try {
+    const { ino, size, ctimeMs } = await promises.stat(path);
+    const key = [path, ino, size, ctimeMs].join(' ');
+    if (lastIntactFile?.key === key) {
+      const { summary } = lastIntactFile;
+      lastIntactFile = undefined;
+      return summary;
+    }
+    const summary = await scanSnapshot(file, readChunksAsync(path));
+    if (summary !== undefined) lastIntactFile = { key, summary };
+    return summary;
+  } catch {
+    return undefined;
+  }
 }
 
 function openGzipSink<Result>(scanner: UncompressedSink<Result>): SnapshotSink<Result> {

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../platform/errors.ts';
-import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
+import { readChunks } from '../../platform/fs/read.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import { parseCurrentEpoch } from '../epochs.ts';
@@ -17,7 +17,6 @@ import {
   type ReadableTxnLog,
   selectLogsAfterSnapshot,
 } from '../recovery-chain.ts';
-import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
 import { readEpochs } from './read-data-files.ts';
 
 /**
@@ -28,7 +27,7 @@ import { readEpochs } from './read-data-files.ts';
  */
 export function findStartupGap(
   listing: VolumeListing,
-  baseSnapshot: DataFile | undefined,
+  baseSnapshot: Pick<DataFile, 'zxid'> | undefined,
   isSoleMember: boolean,
   reach = NO_REACH,
 ): ChainGap | undefined {
@@ -48,7 +47,7 @@ export function findStartupGap(
 
 function scanChain(
   { data, log }: VolumeListing,
-  baseSnapshot: DataFile | undefined,
+  baseSnapshot: Pick<DataFile, 'zxid'> | undefined,
   newerSnapshots: readonly DataFile[],
   reach: Reach,
 ): ChainGap | undefined {
@@ -169,18 +168,3 @@ function createScanCache<Problem>() {
 
 const scanChainUnlessUnchanged = createScanCache<ChainGap>();
 const scanNewestLogUnlessUnchanged = createScanCache<IgnoredTransactions>();
-
-const MAX_LOGS_CHECKED = 32;
-
-/**
- * Quickly checks whether any transaction log except the newest may be truncated, by reading only the end of
- * each file.
- */
-export function mayHaveTruncatedLog({ path, logs }: DataDirListing): boolean {
-  return logs.slice(1, MAX_LOGS_CHECKED).some(({ name }) => {
-    const tail = tryOrUndefined(
-      () => readHeadAndTail(join(path, name), { head: 0, tail: LOG_TAIL_BYTES }).tail,
-    );
-    return tail !== undefined && mayBeTruncated(tail);
-  });
-}

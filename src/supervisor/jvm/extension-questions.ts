@@ -1,6 +1,7 @@
 /**
- * The Java extension asks before it lets ZooKeeper follow a leader or discard data (Supervisor.java). Java 11 has no
- * Unix sockets, so it writes the question to its stderr, and reads the answer from its stdin.
+ * The Java extension asks before it lets ZooKeeper use an older snapshot, follow a leader or discard data
+ * (Supervisor.java). Java 11 has no Unix sockets, so it writes the question to its stderr, and reads the answer from
+ * its stdin.
  */
 
 /** The flag that makes the extension ask. */
@@ -9,7 +10,8 @@ export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 /** The line on the JVM's stdin that makes a leader give way (StepDown.java). */
 export const STEP_DOWN_REQUEST = 'step-down\n';
 
-const QUESTION_PATTERN = /zk-entrypoint question (\d+): (tie|elected|truncate|snapshot|committed) (\d+)\n/g;
+const QUESTION_PATTERN =
+  /zk-entrypoint question (\d+): (fallback|unextended|tie|elected|truncate|snapshot|committed) (\d+)\n/g;
 
 export interface QuestionHandler {
   /** Asked before an election: may this member win against one that has the same transactions? Never rejects. */
@@ -24,26 +26,41 @@ export interface QuestionHandler {
   noteCommitted(zxid: bigint): void;
 }
 
+interface FallbackHandler {
+  /**
+   * Asked if ZooKeeper has loaded a snapshot other than the newest. If the extension cannot run, it is asked before
+   * ZooKeeper starts, without a zxid. The server waits for the answer. Never rejects.
+   */
+  mayFallBack(loadedZxid: bigint | undefined): Promise<boolean>;
+}
+
+export interface QuestionHandlers {
+  readonly quorum: QuestionHandler;
+  readonly storage: FallbackHandler;
+}
+
 /** Answers the questions in a chunk of the JVM's stderr, and returns the rest of the chunk. */
 export function answerQuestions(
   chunk: Buffer,
-  handler: QuestionHandler,
+  handlers: QuestionHandlers,
   reply: (line: string) => void,
 ): Buffer {
   const rest = chunk.toString('latin1').replaceAll(QUESTION_PATTERN, (_, id, topic, value) => {
     if (topic === 'committed') {
-      handler.noteCommitted(BigInt(value));
+      handlers.quorum.noteCommitted(BigInt(value));
       return '';
     }
-    void ask(handler, topic, value).then((isAllowed) => reply(`${id} ${isAllowed ? 'yes' : 'no'}\n`));
+    void ask(handlers, topic, value).then((isAllowed) => reply(`${id} ${isAllowed ? 'yes' : 'no'}\n`));
     return '';
   });
   return Buffer.from(rest, 'latin1');
 }
 
-async function ask(handler: QuestionHandler, topic: string, value: string): Promise<boolean> {
-  if (topic === 'tie') return handler.mayWinTie?.(Number(value)) ?? true;
-  if (topic === 'elected') return handler.mayFollow(Number(value));
-  if (topic === 'truncate') return handler.mayTruncate(BigInt(value));
-  return handler.mayReceiveSnapshot?.(Number(value)) ?? true;
+async function ask({ quorum, storage }: QuestionHandlers, topic: string, value: string): Promise<boolean> {
+  if (topic === 'fallback') return storage.mayFallBack(BigInt(value));
+  if (topic === 'unextended') return storage.mayFallBack(undefined);
+  if (topic === 'tie') return quorum.mayWinTie?.(Number(value)) ?? true;
+  if (topic === 'elected') return quorum.mayFollow(Number(value));
+  if (topic === 'truncate') return quorum.mayTruncate(BigInt(value));
+  return quorum.mayReceiveSnapshot?.(Number(value)) ?? true;
 }

@@ -176,7 +176,9 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   const hasExtension = input.extension?.jar !== undefined;
   const extensionFlags = hasExtension ? [ASK_FLAG, ...buildTrustedLogFlags(context.state)] : [];
   const jvm = startJvm({
-    questionHandler: hasExtension ? options.questionHandler : undefined,
+    questionHandlers: hasExtension
+      ? { quorum: options.questionHandler, storage: fatalErrorMonitor }
+      : undefined,
     command: { ...plan.java, args: [...extensionFlags, ...plan.java.args] },
     env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,

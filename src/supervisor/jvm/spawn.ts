@@ -11,7 +11,7 @@ import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/
 import { explainSpawnFailure } from '../diagnosis/spawn-failure.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
-import { answerQuestions, type QuestionHandler, STEP_DOWN_REQUEST } from './extension-questions.ts';
+import { answerQuestions, type QuestionHandlers, STEP_DOWN_REQUEST } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 
 export interface JvmSpawnOptions {
@@ -32,7 +32,7 @@ export interface JvmSpawnOptions {
    */
   onStderr(text: string): void;
   /** Answers the questions of the Java extension. Undefined if the server runs without it. */
-  readonly questionHandler?: QuestionHandler | undefined;
+  readonly questionHandlers?: QuestionHandlers | undefined;
 }
 
 /**
@@ -61,7 +61,7 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     buffer: false,
     // Spawning with 'inherit' also puts stdout back into blocking mode, which the JVM relies on (see subprocess.ts).
     stdio: [
-      options.questionHandler === undefined ? 'inherit' : 'pipe',
+      options.questionHandlers === undefined ? 'inherit' : 'pipe',
       jsonConverter === undefined ? 'inherit' : 'pipe',
       'pipe',
       ...inheritDescriptors(inheritedDescriptors),
@@ -107,7 +107,7 @@ function toJvmExit(exitCode: number | null, signal: NodeJS.Signals): JvmExit {
 
 function forwardOutput(
   { stdin, stdout, stderr }: ChildProcess,
-  { outputForwarder, jsonConverter, onStderr, questionHandler }: JvmSpawnOptions,
+  { outputForwarder, jsonConverter, onStderr, questionHandlers }: JvmSpawnOptions,
 ): void {
   if (stdout !== null && jsonConverter !== undefined)
     outputForwarder.add(stdout, 1, jsonConverter.createTransform('stdout'));
@@ -117,8 +117,8 @@ function forwardOutput(
   stdin?.on('error', () => undefined);
   outputForwarder.add(stderr, 2, (output) => {
     const chunk =
-      output && questionHandler
-        ? answerQuestions(output, questionHandler, (line) => stdin?.write(line))
+      output && questionHandlers
+        ? answerQuestions(output, questionHandlers, (line) => stdin?.write(line))
         : output;
     if (chunk !== undefined) onStderr(chunk.toString());
     return convertStderr(chunk);

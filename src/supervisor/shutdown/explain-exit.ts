@@ -81,7 +81,7 @@ async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmEx
   const { settings } = config;
   const errorLog = fatalErrorMonitor.readErrorLog();
   const mayBeStartupFailure =
-    exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.hasLostTransactions;
+    exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.loadFailure !== undefined;
   // A hanging volume may be the cause of the exit, so the volume is read only if it responds.
   const isVolumeResponsive = await withTimeout(
     VOLUME_TIMEOUT_MS,
@@ -89,7 +89,7 @@ async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmEx
     false,
   );
   const dataFindings =
-    mayBeStartupFailure && isVolumeResponsive ? await checkForLoadFailure(member, errorLog) : [];
+    mayBeStartupFailure && isVolumeResponsive ? await checkForLoadFailure(evidence, errorLog) : [];
   resolution.findingStore.report(dataFindings);
   if (dataFindings[0] !== undefined) return addFindingToExitReason(reason, dataFindings[0]);
 
@@ -158,11 +158,13 @@ function addFindingToExitReason(reason: ExitReason, cause: Finding): ExitReason 
  * corrupt and ZK_REPAIR is off, a note on whether a repair would help follows the error.
  */
 async function checkForLoadFailure(
-  { state, stateFile }: MemberContext,
+  { member, fatalErrorMonitor }: ExitEvidence,
   errorLog: string,
 ): Promise<Finding[]> {
+  const { state, stateFile } = member;
   const { observation } = state;
   const finding =
+    fatalErrorMonitor.loadFailure ??
     (await detectLostTransactions(observation, errorLog)) ??
     (await diagnoseLoadFailure(observation, errorLog));
   if (finding === undefined) return [];

@@ -8,20 +8,17 @@ import type { ResolvedConfig } from '../../config/resolve.ts';
 import { createFinding, type Finding, resolveFindingCode } from '../../findings/finding.ts';
 import type { DataDirListing, DataFile } from '../../storage/data-files.ts';
 import { findHighestEpoch } from '../../storage/epochs.ts';
-import { isLogged } from '../../storage/io/find-transaction.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
-import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
-import { findLastTransaction, type Reach, readReach } from '../../storage/reach.ts';
+import { readReach } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
-import { createDamagedSnapshotFinding, isLostEnd } from '../../storage/snapshot-findings.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
 import { hasValidChecksum } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
-import { isSoleMember, type Observation } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 
 /**
  * Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. The third
@@ -65,58 +62,14 @@ function hasIntactRecord(path: string, length: number): boolean {
 /**
  * Detects that ZooKeeper lost transactions while it loaded its data. It keeps running in that case, but logs a digest
  * mismatch (DataTree.compareDigest) before it votes. A mismatch alone proves nothing, because a snapshot from a SNAP sync
- * under writes causes one too. It counts where the startup checks are blind: at the start of an epoch, and after a
- * snapshot with a wrong checksum.
+ * under writes causes one too. It counts where the startup checks are blind: at the start of an epoch.
  */
 export async function detectLostTransactions(
   observation: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
   const [, zxid] = DIGEST_MISMATCH_PATTERN.exec(errorLog) ?? [];
-  if (zxid === undefined) return undefined;
-  // After a mismatch, a corrupt snapshot counts even if the state file does not record it.
-  const reach = { ...readReach(observation.volume.stateData), zxids: [] };
-  return (
-    (await checkEpochStart(observation, BigInt(zxid))) ?? (await checkSnapshotFallback(observation, reach))
-  );
-}
-
-/**
- * Reports a damaged snapshot whose transactions the logs lack, as after a SNAP sync. ZooKeeper would silently fall back
- * to an older one, and vote with its new epoch. Verifying takes time, so a start skips it if the logs reach the snapshot.
- * With `isThorough`, a compressed snapshot is always verified, because it looks complete as soon as it has its first bytes.
- */
-export async function checkNewestSnapshot(observation: Observation, isThorough = false): Promise<Finding[]> {
-  const { listing, gap, accessError } = observation.volume.contents;
-  if (accessError !== undefined || (gap !== undefined && !isLostEnd(gap))) return [];
-  const snapshot = findNewestCompleteSnapshot(listing.data)?.file;
-  if (snapshot === undefined) return [];
-  const reach = readReach(observation.volume.stateData);
-  const lastZxid = findLastTransaction(snapshot.zxid, reach);
-  const maySkip = !isThorough || snapshot.compression === 'plain';
-  if (maySkip && (lastZxid === 0n || isLogged(listing.log, lastZxid))) return [];
-  const finding = await checkSnapshotFallback(observation, reach);
-  return finding === undefined ? [] : [finding];
-}
-
-/** Reports a gap after the older snapshot that ZooKeeper falls back to if the newest ones are corrupt. */
-async function checkSnapshotFallback(
-  { volume, member }: Observation,
-  reach: Reach,
-): Promise<Finding | undefined> {
-  const { listing } = volume.contents;
-  // The volume checks have already dealt with the snapshots that are visibly unfinished.
-  const newestZxid = findNewestCompleteSnapshot(listing.data)?.file.zxid ?? 0n;
-  const snapshots = listing.data.snapshots.filter(
-    ({ name, zxid }) => zxid <= newestZxid && !name.endsWith('.tmp'),
-  );
-  const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
-  for (const [index, snapshot] of snapshots.slice(0, -1).entries()) {
-    if ((await summarizeSnapshot(listing.data, snapshot)) !== undefined) return undefined;
-    const gap = findStartupGap(listing, snapshots[index + 1], isSole, reach);
-    if (gap !== undefined) return createDamagedSnapshotFinding(listing, snapshot, gap);
-  }
-  return undefined;
+  return zxid === undefined ? undefined : checkEpochStart(observation, BigInt(zxid));
 }
 
 /** Reports a first digest mismatch at `zxid` if it shows that the transactions before an epoch are missing. */
@@ -167,8 +120,8 @@ function isLoggedTwice({ path, logs }: DataDirListing, zxid: bigint): boolean {
   return count > 1;
 }
 
-/** Verifies a snapshot. The decompressors are imported on demand, because a healthy start never needs them. */
-async function summarizeSnapshot(
+/** Verifies a snapshot. The decompressors are imported on demand, because most starts do not need them. */
+export async function summarizeSnapshot(
   { path }: DataDirListing,
   file: DataFile,
 ): Promise<SnapshotSummary | undefined> {

@@ -7,9 +7,10 @@ import { type Observation, readVolumeState } from '../observation.ts';
 import { checkPeers, checkVolume } from './checks.ts';
 import { suggestRepair } from './gates/repair.ts';
 import { formatMemberIds } from './initial-observation.ts';
-import { checkNewestSnapshot, getRecordedLoadFailure } from './load-failure.ts';
+import { getRecordedLoadFailure } from './load-failure.ts';
 import { queryPeersWithRetry, selectPeersToQuery } from './observe-peers.ts';
 import type { StartupServices } from './services.ts';
+import { predictFallback } from './snapshot-fallback.ts';
 import { adoptCommittedConfiguration } from './static-list.ts';
 
 /**
@@ -121,7 +122,11 @@ async function selectLoadFailure(
   const failures = getRecordedLoadFailure(member.config, volume.stateData).filter(
     (finding) => reportsLoadFailure || (mayRepair && isRepairableCorruption(finding, volume.stateData)),
   );
-  return failures.length > 0 ? failures : checkNewestSnapshot(observation, reportsLoadFailure);
+  // The extension asks the supervisor if ZooKeeper falls back to an older snapshot.
+  const isCheckedAtLoad = !reportsLoadFailure && member.config.input.extension?.jar !== undefined;
+  if (failures.length > 0 || isCheckedAtLoad) return failures;
+  const finding = await predictFallback(observation);
+  return finding === undefined ? [] : [finding];
 }
 
 /**

@@ -1,5 +1,6 @@
 import { watch } from 'node:fs';
 import { getSevereLogPath } from '../../config/render/logging.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { describeErrno, getErrorMessage, tryOrUndefined } from '../../platform/errors.ts';
 import { writeHoldFile } from '../../storage/io/marker-files.ts';
@@ -13,7 +14,9 @@ import {
 } from '../diagnosis/zookeeper-errors.ts';
 import { ErrorLog } from '../jvm/error-log.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
+import { readVolumeState } from '../observation.ts';
 import { DIGEST_MISMATCH_PATTERN, detectLostTransactions } from '../startup/load-failure.ts';
+import { checkFallback, predictFallback } from '../startup/snapshot-fallback.ts';
 
 /** Matches the failure of the thread that writes the transaction log (SyncRequestProcessor). */
 const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
@@ -38,7 +41,7 @@ export class FatalErrorMonitor {
   #stderrTail = '';
   #fatalLine: string | undefined;
   #hasSeenDigestMismatch = false;
-  #hasLostTransactions = false;
+  #loadFailure: Finding | undefined;
   #syncFailures: SyncFailures | undefined;
   #isOnHold = false;
   #errorLog: ErrorLog | undefined;
@@ -66,9 +69,26 @@ export class FatalErrorMonitor {
     return this.#fatalLine;
   }
 
-  /** True if the server was killed because it had lost transactions while loading its data. */
-  get hasLostTransactions(): boolean {
-    return this.#hasLostTransactions;
+  /** Set if the server was stopped because it had lost transactions while loading its data. */
+  get loadFailure(): Finding | undefined {
+    return this.#loadFailure;
+  }
+
+  /** Answers the Java extension (see `FallbackHandler`). The server exits after a no. */
+  async mayFallBack(loadedZxid: bigint | undefined): Promise<boolean> {
+    const { log, state } = this.#context;
+    try {
+      // ZooKeeper also reloads its data after a failed or truncating sync, when the files are no longer those of the start.
+      const current = { member: state.member, volume: readVolumeState(state.member) };
+      const finding = await (loadedZxid === undefined
+        ? predictFallback(current)
+        : checkFallback(current, loadedZxid));
+      this.#loadFailure ??= finding;
+      return finding === undefined;
+    } catch (error) {
+      log.write('error', `cannot check whether ZooKeeper has loaded all its data: ${getErrorMessage(error)}`);
+      return false;
+    }
   }
 
   /** Returns ZooKeeper's recent severe errors. There are none if the user has replaced the logging configuration. */
@@ -141,8 +161,9 @@ export class FatalErrorMonitor {
   async #killIfTransactionsWereLost(errorLog: string): Promise<void> {
     if (this.#hasSeenDigestMismatch || !DIGEST_MISMATCH_PATTERN.test(errorLog)) return;
     this.#hasSeenDigestMismatch = true;
-    if ((await detectLostTransactions(this.#context.state.observation, errorLog)) === undefined) return;
-    this.#hasLostTransactions = true;
+    const finding = await detectLostTransactions(this.#context.state.observation, errorLog);
+    if (finding === undefined) return;
+    this.#loadFailure ??= finding;
     this.#lifecycle.jvm?.killGroup();
   }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32 } from '../../../src/storage/snapshot-header.ts';
-import { hasValidChecksum, mayBeTruncated, parseLog } from '../../../src/storage/txn-log.ts';
-import { adler32, buildTxns, encodeLog, encodeRecord, LOG_HEADER } from '../../support/data-files.ts';
+import { hasValidChecksum, parseLog } from '../../../src/storage/txn-log.ts';
+import { adler32, buildTxns, encodeRecord, LOG_HEADER } from '../../support/data-files.ts';
 
 const [first, second, third] = buildTxns(0, 1, 3).map(encodeRecord) as [Buffer, Buffer, Buffer];
 const logOf = (...parts: readonly Buffer[]) => Buffer.concat([LOG_HEADER, ...parts]);
@@ -70,10 +70,4 @@ describe('parsing a transaction log', () => {
         false,
       ]);
   });
-});
-
-it('a transaction log counts as possibly truncated if it ends with neither padding nor a complete record', () => {
-  const log = encodeLog(buildTxns(0, 1, 2));
-  const tails = [zeros(4_096), Buffer.concat([log, zeros(20)]), log, log.subarray(0, -10), zeros(0)];
-  expect(tails.map(mayBeTruncated)).toEqual([false, false, false, true, false]);
 });

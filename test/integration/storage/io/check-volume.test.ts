@@ -10,7 +10,6 @@ import {
   listQuarantineTimes,
   QUARANTINE_DIR,
   quarantineData,
-  quarantineSnapshots,
 } from '../../../../src/storage/io/quarantine.ts';
 import { deleteHeaderlessLog } from '../../../../src/storage/io/read-data-files.ts';
 import { type VolumeValidationOptions, validateVolume } from '../../../../src/storage/validate-volume.ts';
@@ -292,18 +291,12 @@ describe('validating a volume for changes since the previous startup', () => {
   });
 });
 
-it('if a newer snapshot covers a gap in the transaction logs, the snapshot from before the gap is renamed so that ZooKeeper cannot load it', async () => {
+it('a truncated log does not matter if a newer snapshot covers it, and the older snapshot stays available for backups', () => {
   const directory = createVolume({ first: TRUNCATED_LOG, second: LOG, synced: SNAPSHOT });
   const settings = { dataDir: `${directory}/data`, dataLogDir: `${directory}/log` };
-  const read = () => readVolumeContents(settings, parseZooKeeperVersion('3.9.6') as ZooKeeperVersion);
-  expect(read().unusableSnapshots).toEqual(['snapshot.100000000']);
-  expect(quarantineSnapshots(await lockVolume(settings), read().unusableSnapshots)).toEqual([
-    `${directory}/data/version-2/snapshot.unusable.100000000`,
-  ]);
-  expect(read()).toMatchObject({
+  expect(readVolumeContents(settings, parseZooKeeperVersion('3.9.6') as ZooKeeperVersion)).toMatchObject({
     gap: undefined,
     unusableSnapshots: [],
-    listing: { data: { snapshots: [{ name: 'snapshot.200000005' }] } },
   });
 });
 

@@ -1,12 +1,8 @@
 import { expect, it } from 'vitest';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
-import {
-  checkNewestSnapshot,
-  detectLostTransactions,
-} from '../../../../src/supervisor/startup/load-failure.ts';
+import { detectLostTransactions } from '../../../../src/supervisor/startup/load-failure.ts';
 import {
   buildTxns,
-  compressSnapshot,
   encodeLog,
   encodeSnapshot,
   makeTestZxid,
@@ -42,23 +38,3 @@ it.each<[string, number, number[] | undefined, string | undefined]>([
     expect((await detectLostTransactions(createObservation(member, volume), errorLog))?.code).toBe(code);
   },
 );
-
-it.each([
-  ['is refused in a later epoch, in which the member would win an election', 2, ['ZK-VOLUME-005']],
-  ['only leaves the member behind in the same epoch', 1, []],
-])('without a state file, a damaged snapshot beyond the logs %s', async (_case, epoch, codes) => {
-  const directories = getDataDirectories(createTempDirectory());
-  writeVolume(directories, {
-    'snapshot.0': encodeSnapshot([]),
-    'log.100000001': encodeLog(buildTxns(1, 1, 3)),
-    'snapshot.100000009.gz': compressSnapshot(encodeSnapshot(buildTxns(1, 1, 9)), '.gz').subarray(0, 40),
-    acceptedEpoch: String(epoch),
-    currentEpoch: String(epoch),
-  });
-  const member = await createMember({
-    ZK_DATA_DIR: directories.dataDir,
-    ZK_DATA_LOG_DIR: directories.dataLogDir,
-  });
-  const findings = await checkNewestSnapshot(createObservation(member, readVolumeState(member)));
-  expect(findings.map(({ code }) => code)).toEqual(codes);
-});

@@ -1,0 +1,114 @@
+/** ZooKeeper silently loads an older snapshot if it cannot read the newer ones. It may then vote only with complete logs. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { listMemberSnapshots, read, stop, write } from '../../support/local-ensemble/member-actions.ts';
+import { isLongTestRun } from '../../support/long.ts';
+import {
+  createEntrypointLaunch,
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  getTestZooKeeperVersion,
+  startMembers,
+  waitForMemberLog,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
+import { createTempDirectory } from '../../support/run-program.ts';
+
+/** ZooKeeper logs this before it sends its first vote (FastLeaderElection.lookForLeader). */
+const ELECTION = 'New election';
+
+/** Damages an intact snapshot, or repairs one that it has damaged. */
+function flipBit(path: string): void {
+  const bytes = readFileSync(path);
+  const offset = bytes.indexOf('acknowledged');
+  bytes[offset + 13] = (bytes[offset + 13] as number) ^ 1;
+  writeFileSync(path, bytes);
+}
+
+/** Leaves the second member behind, and gives the third a snapshot from a sync and later ones of its own. */
+async function createSyncedMember(hasDigests: boolean) {
+  const launch = createEntrypointLaunch({
+    JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true',
+    ZK_EXTRA_CONFIG: `digest.enabled=${hasDigests}`,
+    ZK_LOG_LEVEL: 'INFO',
+    ZK_PURGE_INTERVAL: '0',
+  });
+  const ensemble = await startMembers({ size: 3, launch });
+  onTestFinished(() => ensemble.close());
+  const [first, second, third] = ensemble.members;
+  await stop(third);
+  await waitForServingMembers(first, second);
+  await write(first, '/missed', 'acknowledged write');
+  // ZooKeeper itself notices a gap within an epoch, so the sync begins a new one.
+  await stop(first, second);
+  first.start();
+  third.start({ env: { ZK_EXTENSION: 'false', JVMFLAGS: '-Dzookeeper.snapCount=10' } });
+  await waitForServingMembers(first, third);
+  for (let index = 0; index < 5; index += 1) await write(third, `/later-${index}`, 'kept');
+  await expect.poll(() => listSnapshotsSinceSync(third).length).toBeGreaterThan(1);
+  await stop(first, third);
+  expect(listMemberSnapshots(third).length).toBeGreaterThan(listSnapshotsSinceSync(third).length);
+  return ensemble.members;
+}
+
+/** Oldest first. */
+function listSnapshotsSinceSync({ directory }: LocalMember): string[] {
+  const { path, snapshots } = listDataDir(`${directory}/data`);
+  const paths = snapshots.toReversed().map(({ name }) => `${path}/${name}`);
+  return paths.filter((snapshot) => readFileSync(snapshot).includes('acknowledged'));
+}
+
+/** Returns the variables of an installation whose extension fails only once the JVM runs, if there is an extension. */
+function listBrokenInstallations(): Record<string, string>[] {
+  const jar = 'extension/zk-entrypoint.jar';
+  if (!existsSync(`${getTestZooKeeperHome()}/${jar}`)) return [];
+  const home = `${createTempDirectory()}/zookeeper`;
+  cpSync(getTestZooKeeperHome(), home, {
+    recursive: true,
+    dereference: true,
+    filter: (path) => !path.endsWith('.jsa'),
+  });
+  const script = `mkdir zkentrypoint; echo invalid >zkentrypoint/TrackedDatabase.class
+    '${getTestJavaHome()}/bin/java' -m jdk.jartool/sun.tools.jar.Main uf ${jar} zkentrypoint
+    sha256sum lib/zookeeper-3*.jar ${jar} >extension/SHA256SUMS`;
+  execFileSync('sh', ['-ec', script], { cwd: home });
+  return [{ ZK_HOME: home }];
+}
+
+describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('damaged snapshots', () => {
+  it.each(isLongTestRun ? [false, true] : [false])(
+    'a member votes only if its logs are complete after the snapshot that it falls back to (digests: %s)',
+    async (hasDigests) => {
+      const [, second, third] = await createSyncedMember(hasDigests);
+      const [synced = '', ...own] = listSnapshotsSinceSync(third);
+      for (const path of [synced, ...own]) flipBit(path);
+      second.start();
+      await waitForMemberLog(second, /starting ZooKeeper[\s\S]*starting ZooKeeper/);
+
+      for (const env of [{}, { ZK_EXTENSION: 'false' }, ...listBrokenInstallations()]) {
+        const logOffset = third.readLog().length;
+        const readLog = () => third.readLog().slice(logOffset);
+        third.start({ env });
+        await expect.poll(() => third.pid === undefined || readLog().includes(ELECTION)).toBe(true);
+        expect(readLog().includes(ELECTION), 'has voted').toBe(false);
+        expect((await third.waitForExit()).status).toBe(78);
+        expect(readLog()).toMatch(/ZK-VOLUME-005 .*an older snapshot cannot safely replace it/);
+      }
+
+      // The logs after the snapshot from the sync are complete, so the later snapshots are not needed.
+      flipBit(synced);
+      const logOffset = third.readLog().length;
+      third.start();
+      await waitForServingMembers(second, third);
+      expect(third.readLog().slice(logOffset)).toContain(ELECTION);
+      for (const member of [second, third]) {
+        expect(await read(member, '/missed')).toBe('acknowledged write');
+        expect(await read(member, '/later-4')).toBe('kept');
+      }
+    },
+  );
+});
