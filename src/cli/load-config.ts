@@ -10,13 +10,19 @@ import { type EnvFile, mergeEnvFiles, readEnvFile } from '../config/settings/env
 import { listSecretVariables, type Settings } from '../config/settings/table.ts';
 import type { ResolveOptions, WaitForVolumes } from '../config/sources.ts';
 import { type Finding, formatFindingLine, hasErrors } from '../findings/finding.ts';
+import type { ProcessUser } from '../platform/process/accounts.ts';
 import { getRefusalExitCode } from '../supervisor/startup/refusal.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import type { FlagsOf } from './definitions.ts';
 import { createLocalMachine } from './machine.ts';
 import { printToStderr } from './output.ts';
 import { readFlagFile } from './read-flag-file.ts';
-import { findContainerSupervisor, findUserSupervisor, type SupervisorProcess } from './supervisor-process.ts';
+import {
+  findContainerSupervisor,
+  findSupervisorUser,
+  findUserSupervisor,
+  type SupervisorProcess,
+} from './supervisor-process.ts';
 
 /** The flags that affect how the configuration is resolved. */
 export type ConfigFlags = Partial<
@@ -29,8 +35,12 @@ export type ConfigFlags = Partial<
 /** What a command does to its own process after it has read the settings. */
 interface ProcessSteps {
   readonly waitForVolumes?: WaitForVolumes;
-  /** Switches from root to ZK_USER. Returns the errors if that is not possible. */
-  dropPrivileges?(settings: Settings, areSettingsValid: boolean): readonly Finding[];
+  /** Switches from root to ZooKeeper's user. Returns the errors if that is not possible. */
+  dropPrivileges?(
+    settings: Settings,
+    areSettingsValid: boolean,
+    findRunningUser: () => ProcessUser | undefined,
+  ): readonly Finding[];
 }
 
 /** Resolves the configuration, and drops root privileges before anything except the settings is read or run. */
@@ -42,7 +52,8 @@ export async function resolveInProcess(
   const loaded = await loadSettings(machine, options, waitForVolumes);
   const { settings } = loaded.parsed;
   await waitForVolumes?.([settings.dataDir, settings.dataLogDir, settings.logDir]);
-  const privilegeFindings = dropPrivileges?.(settings, loaded.isParsed) ?? [];
+  const privilegeFindings =
+    dropPrivileges?.(settings, loaded.isParsed, () => findSupervisorUser(settings.confDir)) ?? [];
   return resolveConfig(machine, options, { ...loaded, privilegeFindings });
 }
 

@@ -1,9 +1,11 @@
 /** Finds a running `zk-entrypoint start` in /proc, so that other commands can use its settings. */
-import { readlinkSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { lstatSync, readlinkSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { tryOrUndefined } from '../platform/errors.ts';
 import { listDirectory, readText } from '../platform/fs/read.ts';
+import { type ProcessUser, readProcessUser } from '../platform/process/accounts.ts';
+import { CONTROL_SOCKET } from '../platform/process/control-socket.ts';
 import type { Variables } from '../util/input.ts';
 import type { UserIds } from '../util/user-ids.ts';
 
@@ -60,6 +62,18 @@ export function findUserSupervisor(
     .map((entry) => inspectSupervisor(entry, processes, procDir, selfPid))
     .filter((candidate) => candidate?.variables?.['HOME'] === home);
   return secondSupervisor === undefined ? supervisor : undefined;
+}
+
+/**
+ * Returns the user of the member's running supervisor. That is not ZK_USER unless the supervisor was started as root.
+ * Its control socket tells it from the supervisors of other members on this machine.
+ */
+export function findSupervisorUser(confDir: string): ProcessUser | undefined {
+  const owner = tryOrUndefined(() => lstatSync(join(confDir, CONTROL_SOCKET)).uid);
+  if (owner === undefined) return undefined;
+  return listSupervisors(readProcesses('/proc'))
+    .map(({ pid }) => readProcessUser(pid))
+    .find((user) => user?.uid === owner);
 }
 
 function listSupervisors(processes: readonly ProcessEntry[]): ProcessEntry[] {

@@ -28,7 +28,7 @@ import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
 import { MemberState } from '../../supervisor/member-state.ts';
 import { checkVolumeFiles, checkVulnerabilities } from '../../supervisor/startup/checks.ts';
-import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
+import { DROP_PRIVILEGES, SHARED_ENTRIES } from '../../supervisor/startup/drop-privileges.ts';
 import { checkHistory } from '../../supervisor/startup/gates/history.ts';
 import { predictMissingSnapshot } from '../../supervisor/startup/gates/missing-snapshot.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
@@ -261,7 +261,12 @@ function isFixedByChown(
   const directories = [dataDir, dataLogDir].filter((directory) => `${subject}/`.startsWith(`${directory}/`));
   const isOwnedByAnotherUser = (path: string) =>
     statSync(path, { throwIfNoEntry: false })?.uid !== process.geteuid?.();
-  return directories.every(isOwnedByAnotherUser);
+  const isRechecked = (directory: string) =>
+    SHARED_ENTRIES.some((name) => `${subject}/`.startsWith(`${directory}/${name}/`));
+  return (
+    directories.every(isOwnedByAnotherUser) ||
+    (directories.some(isRechecked) && isOwnedByAnotherUser(subject))
+  );
 }
 
 /** Reports JVM flags that would prevent the JVM on this machine from starting. */

@@ -8,6 +8,8 @@ import { announceStop, withdrawStop } from '../../quorum/io/announce-stop.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import { decideHold, markApprovedStops } from '../../quorum/safe-stop.ts';
+import { isVolumeEmpty } from '../../storage/data-files.ts';
+import { listVolume } from '../../storage/io/list-data-files.ts';
 import { deleteHoldFile, readHoldFile, writeHoldFile } from '../../storage/io/marker-files.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
@@ -17,6 +19,7 @@ import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { print, printToStderr } from '../output.ts';
+import { findSupervisorUser } from '../supervisor-process.ts';
 
 const QUERY_TIMEOUT_MS = 3_000;
 const RETRY_INTERVAL_MS = 100;
@@ -36,6 +39,11 @@ export async function hold({
     'parsed',
   );
   const { dataDir, confDir } = config.settings;
+  const isEmpty = isVolumeEmpty(listVolume(config.settings, config.distribution.version));
+  if (isEmpty && findSupervisorUser(confDir) === undefined)
+    printToStderr(
+      `warning: ${dataDir} has no data and no supervisor runs here, so this may not be the member's volume; check the data directory, and reach an anonymous volume with docker run --volumes-from`,
+    );
   if (readHoldFile(dataDir) !== undefined) {
     print('this member is already on hold; run zk-entrypoint release to let it start');
     return 0;

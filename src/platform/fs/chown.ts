@@ -20,16 +20,26 @@ export class UnsafeChownError extends Error {
  * Recursively chowns a directory to the given user, unless that user already owns it. A missing directory is
  * created only if the user lacks permission to create it later. All access goes through file descriptors, so
  * that replacing an entry with a symlink during the walk cannot redirect the chown.
+ *
+ * If the user owns the directory, only the entries `recheckedNames` are chowned, except for files with hard links.
  * @throws UnsafeChownError for an untrusted symlink or a hard-linked file, or the error of a system call.
  */
-export function chownTree(path: string, account: UserIds): void {
+export function chownTree(path: string, account: UserIds, recheckedNames: readonly string[] = []): void {
   const directoryDescriptor = openPath(path, account);
   if (directoryDescriptor === undefined) return;
   withDescriptor(directoryDescriptor, () => {
     const stats = fstatSync(directoryDescriptor);
-    if (stats.isDirectory() && stats.uid !== account.uid)
-      chownEntry(directoryDescriptor, path, account, stats.dev);
+    if (!stats.isDirectory()) return;
+    const walk = { account, deviceId: stats.dev, isRecheck: stats.uid === account.uid };
+    if (walk.isRecheck) chownChildren(directoryDescriptor, path, recheckedNames, walk);
+    else chownEntry(directoryDescriptor, path, walk);
   });
+}
+
+interface Walk {
+  readonly account: UserIds;
+  readonly deviceId: number;
+  readonly isRecheck: boolean;
 }
 
 /**
@@ -92,22 +102,33 @@ function openEntry(entryPath: string): number | undefined {
  * Chowns a file, or a directory with all its contents. A directory is chowned last. If the walk is
  * interrupted, the top directory therefore still has its old owner, and the next startup repeats the walk.
  */
-function chownEntry(entryDescriptor: number, path: string, account: UserIds, deviceId: number): void {
+function chownEntry(entryDescriptor: number, path: string, walk: Walk): void {
+  const { account, deviceId, isRecheck } = walk;
   const stats = fstatSync(entryDescriptor);
   // Do not descend into other file systems that are mounted below the directory.
   if (stats.dev !== deviceId) return;
   if (stats.isDirectory()) {
-    for (const { name } of listDirectory(getDescriptorPath(entryDescriptor))) {
-      const childDescriptor = openEntry(`${getDescriptorPath(entryDescriptor)}/${name}`);
-      if (childDescriptor !== undefined)
-        withDescriptor(childDescriptor, () =>
-          chownEntry(childDescriptor, `${path}/${name}`, account, deviceId),
-        );
-    }
-  } else if (!stats.isFile() || stats.uid === account.uid) return;
+    const names = listDirectory(getDescriptorPath(entryDescriptor)).map(({ name }) => name);
+    chownChildren(entryDescriptor, path, names, walk);
+    // A needless chown would change the ctime, by which a recorded load failure is recognized.
+    if (isRecheck && stats.uid === account.uid) return;
+  } else if (!stats.isFile() || stats.uid === account.uid || (isRecheck && stats.nlink > 1)) return;
   else if (stats.nlink > 1)
     // Refuse to chown a file with several hard links. Its other links can be anywhere on the file system, so
     // it could be a system file.
     throw new UnsafeChownError(path, `belongs to uid ${stats.uid} and has ${stats.nlink} hard links`);
   chownSync(getDescriptorPath(entryDescriptor), account.uid, account.gid);
+}
+
+function chownChildren(
+  directoryDescriptor: number,
+  path: string,
+  names: readonly string[],
+  walk: Walk,
+): void {
+  for (const name of names) {
+    const childDescriptor = openEntry(`${getDescriptorPath(directoryDescriptor)}/${name}`);
+    if (childDescriptor !== undefined)
+      withDescriptor(childDescriptor, () => chownEntry(childDescriptor, `${path}/${name}`, walk));
+  }
 }

@@ -23,3 +23,21 @@ export function findAccount(user: string, passwdFile = '/etc/passwd'): UserIds |
     ? { uid: Number(entryUid), gid: Number(entryGid) }
     : undefined;
 }
+
+export interface ProcessUser extends UserIds {
+  /** The supplementary groups, such as a pod's fsGroup. */
+  readonly groups?: readonly number[];
+}
+
+/** Returns the user of a process (proc_pid_status(5)), or undefined if it has exited. */
+export function readProcessUser(pid: number): ProcessUser | undefined {
+  const lines = tryReadText(`/proc/${pid}/status`)?.split('\n') ?? [];
+  const readIds = (field: string) =>
+    lines
+      .find((line) => line.startsWith(field))
+      ?.match(/\d+/g)
+      ?.map(Number) ?? [];
+  const [uid] = readIds('Uid:');
+  const [gid] = readIds('Gid:');
+  return uid === undefined || gid === undefined ? undefined : { uid, gid, groups: readIds('Groups:') };
+}

@@ -3,9 +3,12 @@ import { createFinding, type Finding } from '../../findings/finding.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { describeErrno } from '../../platform/errors.ts';
 import { chownTree, UnsafeChownError } from '../../platform/fs/chown.ts';
-import { findAccount, isRoot } from '../../platform/process/accounts.ts';
+import { findAccount, isRoot, type ProcessUser } from '../../platform/process/accounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { UserIds } from '../../util/user-ids.ts';
+
+/** What another image writes too, possibly as root, if the user goes back to it for a while. */
+export const SHARED_ENTRIES = ['version-2', 'myid'];
 
 /**
  * The options with which the `start` command loads its configuration. They make the process switch from root to
@@ -13,9 +16,22 @@ import type { UserIds } from '../../util/user-ids.ts';
  */
 export const CHOWN_AND_DROP_PRIVILEGES = { dropPrivileges: switchToZooKeeperUser };
 
-/** The configuration loading options for commands that switch from root to ZK_USER without chowning any directory. */
+/**
+ * The configuration loading options for commands that chown no directory. They switch from root to the user of the
+ * running supervisor, so that they can reach it and it can use their files, or else to ZK_USER.
+ */
 export const DROP_PRIVILEGES = {
-  dropPrivileges: (settings: Settings) => switchToZooKeeperUser(settings, false),
+  dropPrivileges(
+    settings: Settings,
+    _areSettingsValid: boolean,
+    findRunningUser: () => ProcessUser | undefined,
+  ) {
+    const user = isRoot() ? findRunningUser() : undefined;
+    // Only ZK_USER can make a command stay root.
+    return user === undefined || user.uid === 0
+      ? switchToZooKeeperUser(settings, false)
+      : setProcessUser(user);
+  },
 };
 
 /**
@@ -37,7 +53,7 @@ function switchToZooKeeperUser(settings: Settings, shouldChown: boolean): Findin
 /** Chowns a directory tree. System errors, such as a missing CAP_CHOWN, are ignored here, because the later access check reports them. */
 function chownDirectory(path: string, user: UserIds): Finding[] {
   try {
-    chownTree(path, user);
+    chownTree(path, user, SHARED_ENTRIES);
     return [];
   } catch (error) {
     if (!(error instanceof UnsafeChownError)) return [];
@@ -51,9 +67,9 @@ function chownDirectory(path: string, user: UserIds): Finding[] {
   }
 }
 
-function setProcessUser(user: UserIds): Finding[] {
+function setProcessUser(user: ProcessUser): Finding[] {
   try {
-    process.setgroups?.([user.gid]);
+    process.setgroups?.(user.groups ?? [user.gid]);
     process.setgid?.(user.gid);
     process.setuid?.(user.uid);
     return [];

@@ -99,15 +99,17 @@ describe.skipIf(!isRoot)(
         expect(await runInFixture(name, setup, /zk-entrypoint.json:? the path may not be accessed/)).toBe(78);
     });
 
-    it('the `check` and `start` commands exit with 78 if ZK_USER owns the data directory but cannot write to a subdirectory', async () => {
-      const setup: Setup = (directory) => {
+    it('files that an image has written as root since the last start are chowned, as `check` predicts', async () => {
+      const setup: Setup = (directory, decoy) => {
         mkdirSync(join(directory, 'data/version-2'));
+        for (const name of ['myid', 'version-2/acceptedEpoch', 'version-2/currentEpoch'])
+          writeFileSync(join(directory, 'data', name), '1', { mode: 0o600 });
+        // A file that is unsafe to chown, but that ZooKeeper does not need, stops neither the walk nor the start.
+        linkSync(`${decoy}/passwd`, join(directory, 'data/version-2/a-link'));
         chownSync(join(directory, 'data'), 4_242, 4_343);
       };
-      for (const name of ['check', 'start'])
-        expect(await runInFixture(name, setup, /ZK-VOLUME-003 .*version-2: .*writable for uid 4242/)).toBe(
-          78,
-        );
+      expect(await runInFixture('start', setup, /^$/)).toBe(6);
+      await runInFixture('check', setup, /^(?!.*error ZK-)/s);
     });
 
     it.each<[string, Setup]>([

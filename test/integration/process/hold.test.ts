@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runImageScript } from '../../support/run-program.ts';
+import { createStoppedMember } from '../../support/stopped-member.ts';
 import { FAKE_JVM_STARTED, startContainer } from '../../support/supervised-process.ts';
 import {
   buildMemberEnv,
@@ -43,6 +44,16 @@ describe('a member on hold (kept stopped for maintenance by the hold command)', 
     expect((await second.run('release')).exitCode).toBe(0);
     await second.waitUntilResponding();
     expect((await second.get('/metrics')).body).toMatch(/^zk_entrypoint_held 0$/m);
+  });
+
+  it('the command warns if it finds neither data nor a supervisor, as on a new anonymous volume', async () => {
+    const empty = await createStoppedMember({});
+    expect(await empty.run('hold')).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('has no data'),
+    });
+    const corrupt = await createStoppedMember({ 'log.1': 'corrupt' });
+    expect(await corrupt.run('hold')).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
   it('the supervisor reports an invalid myid file only after the `release` command ends the maintenance', async () => {
