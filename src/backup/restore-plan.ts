@@ -162,7 +162,7 @@ export function checkParticipants(
     );
   if (presentVoterIds.length < quorumSize(voterIds.length))
     problems.push(
-      `only ${presentVoterIds.length} of ${voterIds.length} voters can take part in the restore, which is not a quorum; bring more members back, or restore into new volumes with ZK_RESTORE_FROM`,
+      `only ${presentVoterIds.length} of ${voterIds.length} voters can take part in the restore, which is not a quorum; bring more members back, and put those that keep exiting on hold (see docs/recovery.md)`,
     );
   for (const report of reports) {
     const { pod } = report;

@@ -19,24 +19,26 @@ export interface LoadErrorContext {
   readonly maxRecordBytes: number;
 }
 
-/**
- * The advice for a member with corrupt data: copy the data from the other members, or else restore a backup.
- */
-export function adviseResyncOrRestore(extend = (advice: string) => advice): PlatformAdvice {
-  const advise = (resync: string, restore: string) =>
+/** The advice for a member with corrupt data. It begins with the way that loses the least. */
+export function adviseResyncOrRestore(extend = (advice: string) => advice, repair?: string): PlatformAdvice {
+  const otherwise = repair === undefined ? 'otherwise' : `otherwise, ${repair}; failing that,`;
+  const advise = (resync: string, program: string) =>
     extend(
-      `if the other members have quorum, let this member join with an empty volume (${resync}), and otherwise restore the volume from a backup (${restore}; see docs/recovery.md)`,
+      `if the other members have quorum, let this member join with an empty volume (${resync}); ${otherwise} keep every volume, put the members on hold (see docs/recovery.md), and look for intact data with ${program} recover --dry-run; only if there is none, restore a backup`,
     );
   const withoutKubectl = advise(
     'stop it, and rename version-2 in its data and log directories',
-    'zk-entrypoint restore --members',
+    'zk-entrypoint',
   );
   return {
-    kubernetes: advise('kubectl zk replace-volume POD', 'kubectl zk restore'),
+    kubernetes: advise('kubectl zk replace-volume POD', 'kubectl zk'),
     docker: withoutKubectl,
     machine: withoutKubectl,
   };
 }
+
+/** Correcting an epoch file loses no write, so it comes before a recovery. */
+const adviseEpochRepair = (repair: string) => adviseResyncOrRestore(undefined, repair);
 
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
 export const NO_VALID_SNAPSHOT_MESSAGE = 'Not able to find valid snapshots';
@@ -59,9 +61,7 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      adviseResyncOrRestore(
-        (advice) => `${advice} or write the highest acceptedEpoch of all members into the acceptedEpoch file`,
-      ),
+      adviseEpochRepair('write the highest acceptedEpoch of all members into the acceptedEpoch file'),
   },
   // The currentEpoch file does not contain a number. Leader election compares currentEpoch before the zxid
   // (FastLeaderElection), so a value that is too high would let stale data win.
@@ -69,10 +69,7 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     pattern: /Found .* in \/.*\/\w+Epoch(\.tmp)?$/m,
     code: 'ZK-VOLUME-010',
     directory: 'data',
-    remedy: () =>
-      adviseResyncOrRestore(
-        (advice) => `${advice} or write the epoch of its newest transaction into the currentEpoch file`,
-      ),
+    remedy: () => adviseEpochRepair('write the epoch of its newest transaction into the currentEpoch file'),
   },
   // currentEpoch is lower than the epoch of the last zxid, which QuorumPeer.loadDataBase prints in decimal.
   // The remedy must not lower acceptedEpoch, because that could let this member follow an outdated leader.
@@ -81,7 +78,9 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: ([, zxid = '']) =>
-      `restore the volume from a backup; alternatively, if you are sure that the data belongs to this member, write ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
+      adviseEpochRepair(
+        `if you are sure that the data belongs to this member, write ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
+      ),
   },
   // Either file may be the corrupt one. Copying a currentEpoch that is too high would let stale data win an election.
   {
@@ -89,9 +88,8 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      adviseResyncOrRestore(
-        (advice) =>
-          `${advice} or write the epoch of its newest transaction into currentEpoch, and the highest acceptedEpoch of all members (at least that epoch) into acceptedEpoch`,
+      adviseEpochRepair(
+        'write the epoch of its newest transaction into currentEpoch, and the highest acceptedEpoch of all members (at least that epoch) into acceptedEpoch',
       ),
   },
   // The header of a transaction log is corrupt (FileTxnLog).

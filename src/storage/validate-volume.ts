@@ -120,7 +120,9 @@ export function validateVolume(volume: VolumeObservation, options: VolumeValidat
 }
 
 function checkListingErrors({ data, log }: VolumeListing): Finding[] {
-  const remedy = 'inspect the volume, or restore it from a backup';
+  const remedy = adviseResyncOrRestore(
+    (advice) => `check the mount and the disk; if the volume is corrupt: ${advice}`,
+  );
   return [...new Set([data, log])].flatMap(({ path: subject, problem }) =>
     problem === undefined
       ? []

@@ -47,3 +47,11 @@ export function getEnsembleProgram(platform: Platform = 'kubernetes'): string {
 export function formatMemberFlags(platform: Platform | undefined, names: readonly string[]): string {
   return `--members ${names.join(',')} --exec ${platform === 'machine' ? 'ssh' : "'docker compose exec -T'"}`;
 }
+
+/** Returns the commands that make `zk-entrypoint` available on a Linux host that has only the image of a Compose service. */
+export function listCopyCommands(service: string): string[] {
+  return [
+    `docker compose cp ${service}:/usr/local/. zk-tools`,
+    'alias zk-entrypoint="zk-tools/bin/node -- zk-tools/lib/zk-entrypoint/bin/zk-entrypoint"',
+  ];
+}

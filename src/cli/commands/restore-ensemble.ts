@@ -1,6 +1,6 @@
 /** Implements `restore --members` and `recover`, which run the coordinator of `kubectl zk` through any exec command. */
 import { quoteShellArgument } from '../../config/render/plan.ts';
-import { createCommandExecutor } from '../../operations/io/command-executor.ts';
+import { createCommandExecutor, formatMemberCommand } from '../../operations/io/command-executor.ts';
 import { isReadable } from '../../operations/io/files.ts';
 import { createWorkstation, watchSignals } from '../../operations/io/workstation.ts';
 import { formatFlags } from '../../operations/member-command.ts';
@@ -15,7 +15,9 @@ import { createListedTarget } from '../../operations/restore/listed-target.ts';
 import { rewordForMembers } from '../../operations/restore/reword.ts';
 import type { RestoreTarget } from '../../operations/restore/transaction.ts';
 import type { ExecSession } from '../../operations/session.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { listCopyCommands } from '../../util/platform-advice.ts';
 import { EXAMPLE_MEMBER_FLAGS, type FlagsOf } from '../definitions.ts';
 import { printLines, printToStderr } from '../output.ts';
 
@@ -49,7 +51,7 @@ async function coordinate(
   const template = exec.trim();
   if (members.length === 0 || template === '')
     throw usageError(
-      `this command needs both --members and --exec; run it outside the members, with flags such as ${EXAMPLE_MEMBER_FLAGS}`,
+      `this command needs both --members and --exec; run it outside the members, with flags such as ${EXAMPLE_MEMBER_FLAGS}${adviseCopy()}`,
     );
   const list = { names: parseNames('--members', members), without: parseNames('--without', without) };
   const memberFlags = formatFlags({ envFile });
@@ -59,8 +61,11 @@ async function coordinate(
   const program = process.env['npm_lifecycle_event'] === 'npx' ? `${npx} zk-entrypoint` : 'zk-entrypoint';
   const formatCommand = (command: string) =>
     [program, command, ...targetFlags.map(quoteShellArgument)].join(' ');
+  const reachable = list.names.find((name) => !list.without.includes(name)) ?? 'MEMBER';
+  const statusCommand = formatMemberCommand({ template, memberFlags }, reachable, 'status');
   const log = (text: string) => {
-    for (const line of rewordForMembers(text, formatCommand).split('\n')) printToStderr(line);
+    for (const line of rewordForMembers(text, { formatCommand, statusCommand }).split('\n'))
+      printToStderr(line);
   };
   const signal = watchSignals();
   const session = {
@@ -76,6 +81,12 @@ async function coordinate(
     log(`error: ${error.message}`);
     return error.exitCode;
   }
+}
+
+function adviseCopy(): string {
+  return detectPlatform() === 'container'
+    ? `; to get the command on the host, run: ${listCopyCommands('SERVICE').join('; ')}`
+    : '';
 }
 
 function parseNames(flag: string, values: readonly string[]): string[] {

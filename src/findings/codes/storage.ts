@@ -1,7 +1,9 @@
 import type { CodeDefinitions } from './definition.ts';
 
-const REPLACE_DATA =
-  'If the other members have quorum, give this member an empty volume, so that it syncs from them. In Kubernetes, `kubectl zk replace-volume POD` does that safely. If they have no quorum, keep every volume and start the members whose data is intact. Restore a backup only if those members are too few for a quorum.';
+const RECOVER =
+  'put any members that keep exiting on hold, and run `kubectl zk recover --dry-run`, which looks for intact data (docs/recovery.md). Outside Kubernetes, the command is `zk-entrypoint recover`. Restore a backup only if it finds none.';
+
+const REPLACE_DATA = `If the other members have quorum, give this member an empty volume, so that it syncs from them. In Kubernetes, \`kubectl zk replace-volume POD\` does that safely. If they have no quorum, keep every volume and start the members whose data is intact. If those are too few for a quorum, ${RECOVER}`;
 
 const AUTOMATIC_REPAIR =
   'To have the data replaced automatically, set `ZK_REPAIR=quorum`. zk-entrypoint then moves the corrupt data aside and lets this member sync from the others, provided that they have quorum without it.';
@@ -13,7 +15,7 @@ export const storageCodes = {
     title: 'A data directory cannot be listed',
     cause:
       'zk-entrypoint cannot read the version-2 directory, in which ZooKeeper keeps its snapshots and transaction logs. It therefore cannot tell whether the volume has data.',
-    fix: 'Check the mount, the permissions and the health of the disk. If the volume is corrupt, restore it from a backup.',
+    fix: `Check the mount, the permissions and the health of the disk. A corrupt volume must be replaced. ${REPLACE_DATA}`,
   },
   'ZK-SPACE-005': {
     severity: 'warning',
@@ -136,7 +138,7 @@ export const storageCodes = {
     title: 'This member has lost its data',
     cause:
       'The state file (zk-entrypoint.json) shows that this member has run before, but the volume has no data. If an empty member voted, it could help elect a leader that lacks acknowledged writes (ZOOKEEPER-261). This member therefore waits until the other members have quorum, and then syncs from them.',
-    fix: 'If the other members have quorum, no action is needed. Otherwise, start them. If most members have lost their data, restore a backup (docs/recovery.md).',
+    fix: `If the other members have quorum, no action is needed. Otherwise, start them. If most members have lost their data, ${RECOVER}`,
   },
   'ZK-VOLUME-029': {
     severity: 'note',
@@ -201,7 +203,7 @@ export const storageCodes = {
     title: 'The other members were checked for an automatic repair',
     cause:
       "This note accompanies an error about corrupt data, and says whether an automatic repair is possible. A repair discards this member's data and syncs it again from the other members. That is safe only if they have quorum and have all of the data.",
-    fix: 'If the message says that the other members have quorum and all of the data, set `ZK_REPAIR=quorum` or follow the manual steps in the message. Otherwise, keep every volume, and start the other members or restore a backup.',
+    fix: `If the message says that the other members have quorum and all of the data, set \`ZK_REPAIR=quorum\` or follow the manual steps in the message. Otherwise, keep every volume, and start the other members. If too few are intact for a quorum, ${RECOVER}`,
   },
   'ZK-VOLUME-054': {
     severity: 'error',

@@ -1,7 +1,8 @@
 /** Names the main cause of an ensemble's problem, and the one step to take next. */
 
+import { CORRUPTION_CODES } from '../../quorum/startup/repair.ts';
 import type { Platform } from '../../util/mounts.ts';
-import { formatMemberFlags } from '../../util/platform-advice.ts';
+import { formatMemberFlags, listCopyCommands } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import { hasConflictingData, type MemberSummary } from './member-summary.ts';
@@ -49,6 +50,7 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
     diagnoseSingleServerData(status) ??
     diagnoseLostVolumes(status, platform) ??
     diagnoseMissingReplicas(status, context.pods) ??
+    (transition === undefined ? diagnoseCorruptMajority(status, context) : undefined) ??
     (podCause && { next: { commands: [podCause.next ?? `kubectl describe pod ${podCause.pod}`] } }) ??
     diagnoseMember(status, context.pods);
   if (transition !== undefined) {
@@ -130,22 +132,43 @@ function diagnoseLostVolumes({ quorum, members }: EnsembleStatus, platform: Plat
     : '';
   return {
     cause: `${lostCount} of ${quorum.voters} voters ${lostCount === 1 ? 'has lost its' : 'have lost their'} data; ${names} still ${survivors.length === 1 ? 'has' : 'have'} data.${alternative}`,
-    next:
-      platform === 'kubernetes'
-        ? {
-            text: 'reattach the lost volumes if you can, or preview a recovery',
-            commands: ['kubectl zk recover --dry-run'],
-          }
-        : {
-            text: 'reattach the lost volumes if you can, or preview a recovery from outside the members; adapt --members and --exec to how you reach them',
-            commands: [
-              `zk-entrypoint recover --dry-run ${formatMemberFlags(
-                platform,
-                members.map(({ host }) => host),
-              )}`,
-            ],
-          },
+    next: suggestRecovery('reattach the lost volumes if you can, or', members, platform),
     explainsAll: true,
+  };
+}
+
+/** A member that has exited cannot say why. Unless Kubernetes knows another cause, its data may be corrupt. */
+function diagnoseCorruptMajority(
+  { quorum, members }: EnsembleStatus,
+  { platform = 'kubernetes', pods, causes = [] }: StatusContext,
+): Diagnosis | undefined {
+  const awaitsRepair = ({ waiting }: MemberSummary) => waiting?.kind === 'repair';
+  const failed = members.filter((member) => member.votes && (!member.hasAnswered || awaitsRepair(member)));
+  const hasSurvivor = members.some((member) => hasData(member) && !failed.includes(member));
+  if (quorum.exists || !hasSurvivor || quorum.voters - failed.length >= quorum.needed) return undefined;
+  const hasCorruption =
+    failed.some(awaitsRepair) ||
+    causes.some(({ cause }) => CORRUPTION_CODES.some((code) => cause.includes(code)));
+  if (!hasCorruption && (causes.length > 0 || pods?.size)) return undefined;
+  const names = failed.map(({ name }) => name).join(', ');
+  const advice = `start ${names} if you can; if the logs report corrupt data, keep every volume, put the members on hold (docs/recovery.md), and`;
+  return { next: suggestRecovery(advice, members, platform) };
+}
+
+function suggestRecovery(
+  introduction: string,
+  members: readonly MemberSummary[],
+  platform: Platform,
+): NextStep {
+  const text = `${introduction} preview a recovery`;
+  if (platform === 'kubernetes') return { text, commands: ['kubectl zk recover --dry-run'] };
+  const hosts = members.map(({ host }) => host);
+  return {
+    text: `${text} from outside the members; adapt --members and --exec to how you reach them`,
+    commands: [
+      ...(platform === 'container' ? listCopyCommands(members.find(hasData)?.host ?? 'SERVICE') : []),
+      `zk-entrypoint recover --dry-run ${formatMemberFlags(platform, hosts)}`,
+    ],
   };
 }
 

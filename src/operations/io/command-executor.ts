@@ -48,13 +48,31 @@ export function createCommandExecutor(options: CommandOptions, routes = new Map<
   };
 }
 
+function fillTemplate(template: string, member: string): string {
+  const name = quoteShellArgument(member);
+  return template.includes('{}') ? template.replaceAll('{}', () => name) : `${template} ${name}`;
+}
+
+/** Returns what the user types to run a zk-entrypoint command in a member. */
+export function formatMemberCommand(
+  { template, memberFlags }: Pick<CommandOptions, 'template' | 'memberFlags'>,
+  member: string,
+  command: string,
+): string {
+  return [
+    fillTemplate(template, member),
+    'zk-entrypoint',
+    command,
+    ...memberFlags.map(quoteShellArgument),
+  ].join(' ');
+}
+
 function connect(
   { template, signal, maxTimeoutMs }: CommandOptions,
   member: string,
   { shellCount, noise }: OpenRoute,
 ): Connection {
-  const name = quoteShellArgument(member);
-  const prefix = template.includes('{}') ? template.replaceAll('{}', () => name) : `${template} ${name}`;
+  const prefix = fillTemplate(template, member);
   return {
     member,
     maxTimeoutMs,

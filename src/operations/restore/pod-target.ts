@@ -9,8 +9,8 @@ import { type Answer, combineAnswers, type Reports, readReported, requestReports
 import type { StepFlags } from './steps.ts';
 import type { RestoreTarget } from './transaction.ts';
 
-const NEW_VOLUMES_ADVICE =
-  'If every member is in CrashLoopBackOff, restore into new volumes with ZK_RESTORE_FROM.';
+const HOLD_ADVICE =
+  'Keep the volumes, and put the members on hold first: see "Restore when every member is in CrashLoopBackOff" in docs/recovery.md.';
 
 export function createPodTarget(session: Session, name: string | undefined): RestoreTarget {
   return {
@@ -34,7 +34,7 @@ async function collectReports(
 ): Promise<Reports> {
   if (listRunningPods(session, ensemble).length === 0) {
     logPodReport(session, ensemble.pods);
-    throw new CliError(ExitCode.noAnswer, `no member can be reached. ${NEW_VOLUMES_ADVICE}`);
+    throw new CliError(ExitCode.noAnswer, `no member can be reached. ${HOLD_ADVICE}`);
   }
   const answers: Answer[] = [];
   // An excluded pod is not contacted, because kubectl exec is slow to fail if the node is down.
@@ -42,7 +42,7 @@ async function collectReports(
   let queue = ensemble.pods.filter((pod) => getOwner(pod) === ensemble.statefulSet).map(getName);
   for (;;) {
     const round = [...new Set(queue)].filter((pod) => !seen.has(pod));
-    if (round.length === 0) return combineAnswers(answers, NEW_VOLUMES_ADVICE);
+    if (round.length === 0) return combineAnswers(answers, HOLD_ADVICE);
     for (const pod of round) seen.add(pod);
     answers.push(...(await requestReports(session, round, flags, args)));
     // A member is listed as ID:POD. Its pod may have reported under another name.

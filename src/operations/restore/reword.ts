@@ -5,6 +5,8 @@
 
 const PHRASES: Readonly<Record<string, string>> = {
   'kubectl zk backup POD > zk.tar': 'zk-entrypoint backup --to - > zk.tar in that member',
+  'kubectl zk hold': 'zk-entrypoint hold in that member',
+  'a backup with kubectl zk restore': 'a backup with kubectl zk restore zk.tar',
   'use the kubectl-zk of that version': 'see "Restore by hand" in docs/recovery.md',
   'the context and namespace of kubectl have not changed, and that no pod was replaced':
     '--exec still reaches the same members, and that no volume was replaced',
@@ -18,10 +20,17 @@ const PHRASES: Readonly<Record<string, string>> = {
   'the pods': 'the members',
 };
 
-/** `formatCommand` completes a command such as `restore --undo` for the same members. */
-export function rewordForMembers(message: string, formatCommand: (command: string) => string): string {
+interface MemberCommands {
+  /** Completes a command such as `restore --undo` for the same members. */
+  formatCommand(command: string): string;
+  /** Runs `status` in a member, because it fails on the user's machine. */
+  readonly statusCommand: string;
+}
+
+export function rewordForMembers(message: string, { formatCommand, statusCommand }: MemberCommands): string {
   return Object.entries(PHRASES)
     .reduce((text, [phrase, replacement]) => text.replaceAll(phrase, replacement), message)
     .replaceAll(/kubectl zk (restore (?:--undo|zk\.tar))/g, (_, command: string) => formatCommand(command))
+    .replaceAll('kubectl zk status', () => statusCommand)
     .replaceAll('kubectl zk ', 'zk-entrypoint ');
 }

@@ -12,7 +12,7 @@ import { sameVoters } from '../voter-sets.ts';
  * The error codes that report corrupt data, which a sync from the leader can replace. The list excludes
  * errors about intact data that this server cannot read, for example because jute.maxbuffer is too small.
  */
-const CORRUPTION_CODES: readonly FindingCode[] = [
+export const CORRUPTION_CODES: readonly FindingCode[] = [
   'ZK-VOLUME-004',
   'ZK-VOLUME-005',
   'ZK-VOLUME-007',

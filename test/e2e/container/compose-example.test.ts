@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
+import { image } from '../../support/container-engine.ts';
 import { hasCompose } from './compose.ts';
 import { createExample, MEMBERS } from './compose-example.ts';
 
@@ -22,7 +23,7 @@ describe.skipIf(!hasCompose)('the example Docker Compose file', () => {
   });
 
   it('the commands in the manual back up, restore and undo, and recover from members that keep exiting', async () => {
-    const { start, exec, shell, listRoot, corrupt } = await createExample();
+    const { start, exec, shell, listRoot, corrupt, containerName } = await createExample();
     const [backUp, restore = '', undo = '', cleanUp = ''] = readDocumentedBlocks(
       'docs/compose.md',
       'Back up and restore',
@@ -38,9 +39,30 @@ describe.skipIf(!hasCompose)('the example Docker Compose file', () => {
     expect(await listRoot('zk3')).toBe('[early, late, zookeeper]');
     expect((await shell(cleanUp)).stdout).toMatch(/zk1:\ndeleted .*zk2:\ndeleted .*zk3:\ndeleted /s);
 
+    const refusal = await shell(`${restore.replace('restore zk.tar', 'recover').trim()} || true`);
+    const [, advisedCommand = 'false'] = /nothing to recover; see (.*)/.exec(refusal.stderr) ?? [];
+    expect((await shell(advisedCommand)).stdout).toContain('3 of 3');
+
     await corrupt('zk1', 'zk2');
-    const [holdAndRestore] = readDocumentedBlocks('docs/compose.md', 'If the members keep exiting');
-    await shell(holdAndRestore.replace('restore zk.tar', 'recover'));
+    const [hold, preview = ''] = readDocumentedBlocks('docs/compose.md', 'If the members keep exiting');
+    const [getCommand] = readDocumentedBlocks('docs/compose.md', 'Get the command');
+    const status = await shell('docker compose exec -T zk3 zk-entrypoint status || true');
+    expect(status.stdout.replaceAll(/^ +/gm, '')).toContain(
+      `${getCommand.replace('zk1', 'zk3')}${preview.trim()}`,
+    );
+
+    const holdContainer = readDocumentedBlocks('docs/compose.md', 'Hold a container')[0]
+      .replaceAll('zk1', containerName('zk1'))
+      .replace('zk-entrypoint:3.9', image);
+    await expect(shell(holdContainer.replace('/var/lib/zookeeper/data', '/data'))).rejects.toThrow(
+      'No such file',
+    );
+    await shell(holdContainer);
+    expect((await shell(hold)).stdout).toMatch(/already on hold.*held.*held/s);
+
+    // Only the copy from the image is left.
+    const recover = preview.replace(' --dry-run', '');
+    await shell(`rm node_modules/.bin/zk-entrypoint\n${getCommand}${recover}`);
     expect(await listRoot('zk1')).toBe('[early, late, zookeeper]');
   }, 900_000);
 });

@@ -101,7 +101,8 @@ describe.skipIf(!hasCompose).each([
       await twin.compose('stop', '--timeout', '0');
 
       await corrupt(...MEMBERS);
-      await shell(readDocumentedBlocks('docs/compose.md', 'If the members keep exiting')[0]);
+      const [hold, , restore] = readDocumentedBlocks('docs/compose.md', 'If the members keep exiting');
+      await shell(`${hold}${restore}`);
       for (const member of MEMBERS) expect(await listRoot(member)).toBe('[early, zookeeper]');
     });
   },

@@ -34,6 +34,7 @@ async function createSyncedMember(hasDigests: boolean) {
   const launch = createEntrypointLaunch({
     JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true',
     ZK_EXTRA_CONFIG: `digest.enabled=${hasDigests}`,
+    ZK_HEAP_SIZE: '512m',
     ZK_LOG_LEVEL: 'INFO',
     ZK_PURGE_INTERVAL: '0',
   });
@@ -43,6 +44,9 @@ async function createSyncedMember(hasDigests: boolean) {
   await stop(third);
   await waitForServingMembers(first, second);
   await write(first, '/missed', 'acknowledged write');
+  // Digests reveal the gap too, but verifying large snapshots then takes longer than an election.
+  for (let index = 0; hasDigests && index < 100; index += 1)
+    await write(first, `/large-${index}`, 'x'.repeat(1_000_000));
   // ZooKeeper itself notices a gap within an epoch, so the sync begins a new one.
   await stop(first, second);
   first.start();
@@ -50,6 +54,13 @@ async function createSyncedMember(hasDigests: boolean) {
   await waitForServingMembers(first, third);
   for (let index = 0; index < 5; index += 1) await write(third, `/later-${index}`, 'kept');
   await expect.poll(() => listSnapshotsSinceSync(third).length).toBeGreaterThan(1);
+  await expect
+    .poll(() =>
+      readFileSync(listSnapshotsSinceSync(third)[1] ?? '')
+        .subarray(-2)
+        .toString(),
+    )
+    .toBe('\u0001/');
   await stop(first, third);
   expect(listMemberSnapshots(third).length).toBeGreaterThan(listSnapshotsSinceSync(third).length);
   return ensemble.members;

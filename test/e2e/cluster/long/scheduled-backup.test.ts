@@ -52,17 +52,17 @@ it('after all volumes are lost and the members have restarted empty, the backup 
   expect(await runBackupJob(namespace)).toMatch(/^stored zk-/m);
 });
 
-it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with restore.from=latest restores the data from the backup PVC', async () => {
+it('after the loss of the release and its volumes, reinstalling the Helm chart with restore.from=latest restores the data from the backup PVC', async () => {
   const namespace = await useNamespace('backup-pvc');
   await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS);
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   const writer = await useWriter(ensemble);
   const backup = await recordWritesAroundBackup(writer, () => runBackupJob(namespace));
 
-  await corruptMembers(ensemble, 'zk-0', 'zk-1', 'zk-2');
-  await runDocumented(namespace, 'Restore when every member is in CrashLoopBackOff');
+  await namespace.helm('uninstall', 'zk', '--wait');
+  await namespace.kubectl('delete', 'pvc', 'data-zk-0', 'data-zk-1', 'data-zk-2');
   expect(await fetchNewestArchive(namespace, CLAIM_FLAGS)).toHaveLength(1);
-  await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS, '--set=restore.from=latest');
+  await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS, '--set=restore.from=latest,backup.keep=1');
   await ensemble.waitUntilHealthy();
   await expectRestoredState(writer, backup);
   expect(await restore(namespace, 'zk.tar', '--dry-run')).toContain('would succeed');
@@ -75,6 +75,12 @@ it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with r
   await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', '--wait', '--wait-for-jobs');
   expect(await readJobLogs(namespace)).toContain('nothing was restored');
   await expectRestoredState(writer, { kept, undone: [] });
+
+  // The restored archive survives, and of the later ones only the newest.
+  const [restored] = await fetchNewestArchive(namespace);
+  await runBackupJob(namespace);
+  const newest = /^stored (\S+)/m.exec(await runBackupJob(namespace))?.[1];
+  expect(await fetchNewestArchive(namespace)).toEqual([restored, newest]);
 });
 
 it('the backup PVC survives `kubectl delete -k`, and its archive can restore a new ensemble to a point in time', async () => {

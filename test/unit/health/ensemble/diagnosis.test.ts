@@ -91,6 +91,30 @@ describe('the cause and the next step', () => {
     expect(lines.join()).not.toContain('kubectl');
   });
 
+  it.each<[string, Responses, StatusContext]>([
+    ['are down in containers', down, { platform: 'container' }],
+    ['are down, as seen from a pod', down, {}],
+    [
+      'exit with corrupt data',
+      down,
+      { causes: [{ pod: 'zk-0', cause: 'zk-0 exited with code 78: ZK-VOLUME-051' }] },
+    ],
+    ['wait for a repair', report(1, { volume: 'data' }, { kind: 'repair' }), {}],
+  ])('a recovery is named if too many voters %s', async (_, first, context) => {
+    expect((await render([first, down, survivor(3)], context)).at(-1)).toContain('recover --dry-run');
+    expect((await render([first, survivor(2), survivor(3)], context)).join()).not.toContain('recover');
+  });
+
+  it('no recovery is named if Kubernetes knows another cause', async () => {
+    const causes = [{ pod: 'zk-0', cause: 'zk-0 exceeded its memory limit' }];
+    expect((await render([down, down, survivor(3)], { causes })).join()).not.toContain('recover');
+  });
+
+  it('outside Kubernetes, the recovery begins with getting the command from a container', async () => {
+    const lines = await render([empty(1), empty(2), survivor(3)], { platform: 'container' });
+    expect(lines.slice(-3, -1).join()).toMatch(/docker compose cp .*alias zk-entrypoint=/);
+  });
+
   it("a single server's data beside a missing member is named as such", async () => {
     const text = (await render([survivor(1, [1]), empty(2), down])).join(' ').replaceAll(/ +/g, ' ');
     expect(text).toMatch(/has the data of a single server.*replicaCount: 1/);
