@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { runBackupJob } from '../../../support/cluster/backup-job.ts';
+import { useCertManager } from '../../../support/cluster/cert-manager.ts';
 import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
+import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 import { corruptMembers, restore } from '../../../support/cluster/restore.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
@@ -11,8 +13,14 @@ it('crashing members are restored on their own volumes as the manual says, besid
   const blocks = readDocumentedBlocks('docs/recovery.md', 'Restore when every member is in CrashLoopBackOff');
   expect(blocks.join()).not.toMatch(/delete pvc|uninstall/);
   const [hold, recover = '', restoreLatest = ''] = blocks;
-  const release = await ManagedRelease.create('crashing', 3, '--set=backup.enabled=true,backup.keep=1');
-  const { namespace } = release;
+  const namespace = await useNamespace('crashing');
+  await useCertManager(namespace);
+  const release = await ManagedRelease.installIn(
+    namespace,
+    3,
+    '--values=chart/values-production.yaml',
+    '--set=backup.keep=1',
+  );
   const listClaims = () => namespace.kubectl('get', 'pvc', '--output=jsonpath={..uid}');
   const expectZnodes = async (names: string) => {
     await release.waitUntilHealthy();

@@ -1,5 +1,6 @@
 /** Follows the manual's procedures for incidents, on the recommended installation. */
 import { expect, it } from 'vitest';
+import { useCertManager } from '../../../support/cluster/cert-manager.ts';
 import { issueCertificate, shortenCertificate } from '../../../support/cluster/certificates.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
@@ -18,11 +19,10 @@ it('a deleted subtree can be read from a second release, while the ensemble keep
 
   expect(await namespace.kubectl('zk', 'inspect', '/app/config', '--history')).toMatch(/delete/);
   await namespace.shell(`kubectl zk backup --since ${since} > zk.tar`);
+  await useCertManager(namespace);
   const commands = readDocumentedCommands('docs/recovery.md', 'Restore beside a running ensemble');
   await namespace.shell(commands.replace(/--at \S+/, `--at ${at}`));
-  expect(await namespace.exec('zk-0', 'zkCli.sh', '-server', 'zk-copy:2181', 'get', '/app/config')).toContain(
-    'old-value',
-  );
+  expect(await namespace.exec('zk-copy-0', 'zkCli.sh', 'get', '/app/config')).toContain('old-value');
 
   await namespace.shell('helm uninstall zk-copy && kubectl delete pvc data-zk-copy-0');
   await writer.verifyNoWriteLost();
@@ -70,6 +70,7 @@ it('the data of deleted PVCs can still be saved, and restored into a new ensembl
   await old.kubectl('delete', 'pvc', '--all', '--wait=false');
 
   const namespace = await useNamespace('new-ensemble');
+  await useCertManager(namespace);
   await old.shell(`kubectl zk backup > ${namespace.directory}/zk.tar`);
   namespace.writeFile('values.yaml', await old.helm('get', 'values', 'zk', '--output=yaml'));
   const install = readDocumentedCommands('docs/recovery.md', 'Restore a local archive into a new ensemble');

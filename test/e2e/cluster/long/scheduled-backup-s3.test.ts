@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { fetchNewestArchive, runBackupJob } from '../../../support/cluster/backup-job.ts';
+import { readTlsSecret, useCertManager } from '../../../support/cluster/cert-manager.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { expectRestoredState, recordWritesAroundBackup, restore } from '../../../support/cluster/restore.ts';
@@ -19,6 +20,7 @@ async function readBackupMetrics(namespace: Namespace, pod: string): Promise<str
 const TOOLS = [
   {
     tool: 'Helm',
+    hasTls: true,
     service: 'zk',
     install:
       readDocumentedCommands('docs/install.md', 'Install with Helm') +
@@ -27,6 +29,7 @@ const TOOLS = [
   },
   {
     tool: 'kustomize',
+    hasTls: false,
     service: 'zk-client',
     install: readDocumentedCommands('docs/kustomize.md', 'Schedule backups'),
     restoreCommands: readDocumentedCommands('docs/kustomize.md', 'Restore into a new ensemble'),
@@ -35,13 +38,19 @@ const TOOLS = [
 
 it.each(TOOLS)(
   'a backup that the backup job stored in S3 while one member was down can be restored into a new namespace (installed with $tool)',
-  async ({ install, restoreCommands, service }) => {
+  async ({ install, restoreCommands, service, hasTls }) => {
+    const connect = async (target: Ensemble) =>
+      useWriter(
+        target,
+        hasTls ? { port: 3181, tls: await readTlsSecret(target.namespace, 'zk-server-tls') } : {},
+      );
     const [s3, old] = await Promise.all([useS3Server(), useNamespace('backup-s3')]);
     await s3.storeCredentials(old);
+    if (hasTls) await useCertManager(old);
     await old.shell(install);
     const oldEnsemble = new Ensemble(old, { service });
     await oldEnsemble.waitUntilHealthy();
-    const oldWriter = await useWriter(oldEnsemble);
+    const oldWriter = await connect(oldEnsemble);
     const mayExec = async (pod: string) => {
       const account = `--as=system:serviceaccount:${old.name}:zk-backup`;
       return (await old.tryRun('kubectl', 'exec', account, pod, '--', 'true')).exitCode === 0;
@@ -68,10 +77,11 @@ it.each(TOOLS)(
 
     const namespace = await useNamespace('restore-s3');
     await s3.storeCredentials(namespace);
+    if (hasTls) await useCertManager(namespace);
     await namespace.shell(restoreCommands);
     const ensemble = new Ensemble(namespace, { service });
     await ensemble.waitUntilHealthy();
-    const writer = await useWriter(ensemble);
+    const writer = await connect(ensemble);
     await expectRestoredState(writer, backup);
     expect(await restore(namespace, '--from', 'latest', '--dry-run', '--of', 'zk')).toContain(
       'would succeed',
