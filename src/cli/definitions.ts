@@ -57,7 +57,7 @@ const createTimeoutOption = (description: string, defaultSeconds: number) =>
     .argParser(createParser('--timeout', duration.parse))
     .default(defaultSeconds * 1_000, `${defaultSeconds}s`);
 const createOutputOption = <const Format extends string>(...formats: readonly Format[]) =>
-  new Option('--output <format>', 'output format').choices(formats).default('text' as const);
+  new Option('-o, --output <format>', 'output format').choices(formats).default('text' as const);
 
 const createLimitOption = (description: string) =>
   new Option('--limit <count>', description).argParser(
@@ -227,7 +227,7 @@ export const commandDefinitions = {
       summary: 'show the state of the quorum and of every member',
       description:
         'Queries all members, and shows the state of the quorum, the members and their problems. ' +
-        '--output wide adds addresses, latency, notes, and disk and memory usage. ' +
+        '--output wide adds addresses, latency, notes, disk and memory usage, and whom each port admits. ' +
         'Exits with code 0 if all members are healthy, 1 if there is a quorum but a member is unhealthy, and 69 if there is no quorum.',
       example: 'zk-entrypoint status --connect zk-0.zk:2181,zk-1.zk:2181 --watch',
     })

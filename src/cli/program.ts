@@ -43,11 +43,16 @@ async function runCommand(argv: readonly string[], initWarning: string | undefin
   try {
     await createProgram(initWarning, (code) => {
       exitCode = code;
-    }).parseAsync(argv);
+    }).parseAsync(argv.map(expandOutputFlag));
     return exitCode;
   } catch (error) {
     return reportError(error);
   }
+}
+
+/** kubectl also accepts `-o=wide`, of which commander would take the equals sign as part of the value. */
+function expandOutputFlag(argument: string): string {
+  return argument.replace(/^-o=(?=\w+$)/, '--output=');
 }
 
 /**
