@@ -39,6 +39,7 @@ const EXIT_CODE_MEANINGS = new Map<number, string>([
 
 /** The section title for each category of finding codes. The category of ZK-VOLUME-028 is VOLUME. */
 const CATEGORY_TITLES: Readonly<Record<string, string>> = {
+  ACCESS: 'Who can get in',
   CLIENT: 'Client access',
   CONFIG: 'zoo.cfg',
   DIALECT: 'Migration from other images',

@@ -63,6 +63,7 @@ interface LoadedSettings {
   readonly parsed: ParsedSettings;
   /** The problems with the variables and files of another ZooKeeper image. */
   readonly translationFindings: readonly Finding[];
+  readonly image: ValidationInput['image'];
   readonly isParsed: boolean;
   /** The errors of a caller that has tried to switch to ZK_USER. */
   readonly privilegeFindings?: readonly Finding[];
@@ -75,10 +76,14 @@ export async function loadSettings(
   waitForVolumes?: WaitForVolumes,
 ): Promise<LoadedSettings> {
   const machine = selectMachine(localMachine, options);
-  const { sources, variables, findings } = await collectSettingSources(machine, options, waitForVolumes);
+  const { sources, variables, findings, image } = await collectSettingSources(
+    machine,
+    options,
+    waitForVolumes,
+  );
   const parsed = readSettings(sources);
   const isParsed = !hasErrors([...findings, ...parsed.findings]);
-  return { sources, variables, parsed, translationFindings: findings, isParsed };
+  return { sources, variables, parsed, translationFindings: findings, image, isParsed };
 }
 
 /**
@@ -160,6 +165,7 @@ export async function resolveConfig(
   const validationInput: ValidationInput = {
     settings,
     platform,
+    image: loaded.image,
     unknown: unknownSettings,
     entries: zooCfgEntries,
     ensemble,

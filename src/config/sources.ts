@@ -95,7 +95,7 @@ export async function collectSettingSources(
     OTHER_IMAGE_DATA_DIRS.some((path) => isDataDirCandidate(path, inspector));
   if (needsTranslation)
     await waitForVolumes?.(Object.values(IMAGE_DATA_DIRS).flatMap(({ data, log }) => [data, log]));
-  const { values, findings } = needsTranslation
+  const { values, findings, image } = needsTranslation
     ? translateImageConfig({
         foreignVariables,
         variables,
@@ -104,7 +104,7 @@ export async function collectSettingSources(
         from,
         isDropIn: machine.isDropIn,
       })
-    : { values: new Map<string, RawValue>(), findings: [] };
+    : { values: new Map<string, RawValue>(), findings: [], image: undefined };
   const fallbackDirs = [...replaceUnwritableDirs(inspector, readText)].filter(([name]) =>
     isUnsetOrDefault(name, variables),
   );
@@ -115,6 +115,7 @@ export async function collectSettingSources(
   return {
     sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
     findings: findings.map(({ code, ...message }) => createFinding(code, message)),
+    image,
     /** The variables of the process and of the env file. */
     variables,
   };

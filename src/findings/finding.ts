@@ -22,12 +22,16 @@ export interface Finding {
    * started then must still start after an upgrade.
    */
   readonly exemptFromStrict?: true;
+  /** Exempts the warning from `ZK_STRICT=all` too, because earlier versions did not report its code in this case. */
+  readonly isNeverStrict?: boolean;
 }
 
 /** The description of a problem and the way to fix it. Neither text may quote anything that could be a secret. */
 export type ProblemAndRemedy = Pick<Finding, 'problem' | 'remedy'>;
 
-export type FindingText = Pick<Finding, 'subject' | 'problem'> & { readonly remedy: string | PlatformAdvice };
+export type FindingText = Pick<Finding, 'subject' | 'problem' | 'isNeverStrict'> & {
+  readonly remedy: string | PlatformAdvice;
+};
 
 /**
  * The maximum number of characters in the subject, problem or remedy of a message. Without it, a huge quoted value
@@ -36,7 +40,10 @@ export type FindingText = Pick<Finding, 'subject' | 'problem'> & { readonly reme
 const MAX_TEXT_LENGTH = 2_000;
 
 /** Creates a finding with the severity of its code. Control characters in the text are escaped. */
-export function createFinding(code: FindingCode, { subject, problem, remedy }: FindingText): Finding {
+export function createFinding(
+  code: FindingCode,
+  { subject, problem, remedy, isNeverStrict }: FindingText,
+): Finding {
   return {
     code,
     severity: findSeverity(code) as Severity,
@@ -44,6 +51,7 @@ export function createFinding(code: FindingCode, { subject, problem, remedy }: F
     problem: escapeControlChars(problem, MAX_TEXT_LENGTH),
     remedy: escapeControlChars(typeof remedy === 'string' ? remedy : remedy.kubernetes, MAX_TEXT_LENGTH),
     ...(typeof remedy === 'object' && { remedies: remedy }),
+    ...(isNeverStrict && { isNeverStrict }),
   };
 }
 

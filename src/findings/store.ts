@@ -33,8 +33,11 @@ export function applyFindingPolicy<T extends Finding>(
   findings: readonly T[],
   { strict, ignoredFindings }: FindingPolicy,
 ): readonly T[] {
-  const becomesError = ({ code, severity, exemptFromStrict }: T) =>
-    severity === 'warning' && (strict === 'all' || !exemptFromStrict) && failsInStrictMode(code, strict);
+  const becomesError = ({ code, severity, exemptFromStrict, isNeverStrict }: T) =>
+    severity === 'warning' &&
+    !isNeverStrict &&
+    (strict === 'all' || !exemptFromStrict) &&
+    failsInStrictMode(code, strict);
   return findings
     .filter(({ code, severity }) => severity === 'error' || !ignoredFindings.includes(code))
     .map((finding) => (becomesError(finding) ? { ...finding, severity: 'error' } : finding));

@@ -1,3 +1,4 @@
+import type { PortAccess } from '../config/access/port-access.ts';
 import type { Finding } from '../findings/finding.ts';
 import type { MemberStatus, PendingStop } from '../quorum/member-status.ts';
 import type { ReplicaSample } from '../quorum/replica-sample.ts';
@@ -57,6 +58,7 @@ export interface SupervisorSnapshot {
   readonly timeToImokMs?: number | undefined;
   /** The errors, warnings and notes that currently apply to this member. They contain no secrets. */
   readonly findings: readonly ReportedFinding[];
+  readonly access?: readonly PortAccess[] | undefined;
   readonly certificates?: readonly CertificateExpiry[] | undefined;
   readonly restore?: StatusInfo['restore'];
   readonly lastBackupMs?: number | undefined;

@@ -1,5 +1,6 @@
 import type { VersionAssumption } from '../config/sources.ts';
 import type { Finding } from '../findings/finding.ts';
+import { checkKubernetesReach, describeKubernetesReach } from './access/kubernetes-reach.ts';
 import { checkDisruptions } from './checks/disruptions.ts';
 import { checkGracePeriod } from './checks/grace-period.ts';
 import { checkPermissions } from './checks/permissions.ts';
@@ -26,6 +27,7 @@ const WORKLOAD_CHECKS: readonly ((
   checkPodsAgainstServerList,
   checkHeadlessService,
   checkSharedServices,
+  checkKubernetesReach,
   checkServiceMesh,
   checkRestoreJob,
   checkProbes,
@@ -63,6 +65,6 @@ export async function checkKubernetesObjects(
   return entries.map((entry) => {
     if (!('object' in entry)) return entry;
     const findings = WORKLOAD_CHECKS.flatMap((check) => [...check(entry, workloads)]);
-    return buildCheckResult({ ...entry, findings });
+    return buildCheckResult({ ...entry, findings, access: describeKubernetesReach(entry) });
   });
 }

@@ -1,3 +1,4 @@
+import { formatAccessTable } from '../config/access/port-access.ts';
 import { type Finding, formatFindingLine, hasErrors } from '../findings/finding.ts';
 import { sortBySeverity } from '../findings/sort-by-severity.ts';
 import { escapeControlChars, formatColumns } from '../util/escape.ts';
@@ -7,13 +8,14 @@ import type { CheckResult } from './result.ts';
 /** Converts the check results to the report for `--output json`. The fields of that report are a public interface. */
 export function toJsonReport(results: readonly CheckResult[]) {
   return {
-    manifests: results.map(({ title, ours, checked, pods, findings, settings }) => ({
+    manifests: results.map(({ title, ours, checked, pods, findings, settings, access }) => ({
       title,
       ours,
       checked,
       pods,
       findings,
       settings,
+      access,
     })),
   };
 }
@@ -33,9 +35,23 @@ export function formatCheckResults(results: readonly CheckResult[]): string[] {
         ...findings.map((finding) => `  ${formatFindingLine(finding)}`),
       ]),
       ...formatSettings(result),
+      ...formatAccess(result),
       formatSummary(result),
     ];
   });
+}
+
+/** Formats the table of ports, followed by the ways to reach them. Ports with the same ways share an entry. */
+function formatAccess({ access }: CheckResult): string[] {
+  const groups = Map.groupBy(access, ({ reachedFrom }) => JSON.stringify(reachedFrom));
+  const lines = [...groups.values()].flatMap((ports) => {
+    const [sources, ...routes] = ports[0]?.reachedFrom ?? [];
+    return [
+      `  ${ports.map(({ port }) => port).join(', ')} from ${sources}`,
+      ...routes.map((route) => `    through ${route}`),
+    ];
+  });
+  return [...formatAccessTable(access), ...lines];
 }
 
 /** Formats the settings that the variables of another image translate to. Settings with their default value are omitted. */

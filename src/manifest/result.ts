@@ -5,6 +5,7 @@ import { settingEntries } from '../config/settings/table.ts';
 import { GIVEN_FLAGS_VARIABLE, readGivenFlags } from '../config/start-zookeeper-flags.ts';
 import { createFinding, type Finding, nameOverridingFlags } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
+import type { ReachablePort } from './access/pod-access.ts';
 import { findMissingPrograms } from './checks/missing-programs.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
 import { getCommandLine, isKnownCommand, isKnownImage, lacksEntrypoint } from './pods/command.ts';
@@ -35,6 +36,8 @@ export interface CheckResult {
   readonly checked: boolean;
   readonly pods: readonly string[];
   readonly findings: readonly PodFinding[];
+  /** The ports of the first pod. Empty if its settings are invalid. */
+  readonly access: readonly ReachablePort[];
   /**
    * If the manifest uses another ZooKeeper image, the zk-entrypoint settings that the first pod's variables translate
    * to.
@@ -46,7 +49,7 @@ export interface CheckResult {
   readonly isComposeService?: boolean;
 }
 
-interface CheckInput extends Pick<CheckResult, 'title' | 'isComposeService'> {
+interface CheckInput extends Pick<CheckResult, 'title' | 'isComposeService' | 'access'> {
   readonly container: YamlValue;
   readonly imageProfile: ImageProfile['id'] | undefined;
   readonly pods: readonly ResolvedPod[];
@@ -68,6 +71,7 @@ export function buildCheckResult({
   findings,
   container,
   imageProfile,
+  access,
 }: CheckInput): CheckResult {
   const secrets = pods.flatMap((pod) => pod.secrets);
   const maskSecrets = (text: string) => maskSecretValues(text, secrets);
@@ -103,6 +107,7 @@ export function buildCheckResult({
     ours: true,
     checked: isFullyChecked,
     pods: pods.map(({ name }) => name),
+    access: access.map((port) => ({ ...port, address: maskSecrets(port.address) })),
   };
   const [firstPod] = pods;
   if (firstPod === undefined) return { ...baseResult, findings: allFindings };
@@ -188,5 +193,5 @@ export function buildSkippedResult(title: string, container: YamlValue): CheckRe
       ? 'if it should run ZooKeeper, set the command to zk-entrypoint start'
       : 'if it should run ZooKeeper, specify its image with --image',
   });
-  return { title, ours: false, checked: false, pods: [], findings: [note] };
+  return { title, ours: false, checked: false, pods: [], findings: [note], access: [] };
 }

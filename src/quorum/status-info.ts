@@ -1,7 +1,21 @@
 import * as v from 'valibot';
-import { CountSchema, lenient, listOf, TimestampSchema, textMatching } from '../util/schema.ts';
+import { CountSchema, lenient, listOf, TimestampSchema, textMatching, textOfLength } from '../util/schema.ts';
 
 const MAX_STORES = 8;
+const MAX_PORTS = 64;
+
+const WordSchema = textMatching(/^[\w-]{1,32}$/);
+
+/** A `PortAccess`, of this or a later version. */
+const PortAccessSchema = v.object({
+  name: WordSchema,
+  port: CountSchema,
+  address: textOfLength(255),
+  encryption: WordSchema,
+  admits: WordSchema,
+  credentials: listOf(listOf(WordSchema, 8), 8),
+  description: textOfLength(255),
+});
 
 /** The section `info` of /status: what `status` displays, and no decision depends on. */
 export const StatusInfoSchema = v.object({
@@ -18,6 +32,8 @@ export const StatusInfoSchema = v.object({
   lastBackup: lenient(TimestampSchema),
   /** For how long no quorum has confirmed this leader in time. Present only with `?verbose`, while that lasts. */
   leaseLapseSeconds: lenient(CountSchema),
+  /** Whom each port admits. */
+  access: lenient(listOf(PortAccessSchema, MAX_PORTS)),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */
   certificates: lenient(
     listOf(v.object({ name: textMatching(/^[\w.]{1,64}$/), expiresAt: TimestampSchema }), MAX_STORES),

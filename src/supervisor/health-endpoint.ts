@@ -1,12 +1,14 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import packageJson from '../../package.json' with { type: 'json' };
+import { describeAccess } from '../config/access/describe-access.ts';
+import { formatAccessLogLine, type PortAccess } from '../config/access/port-access.ts';
 import { listVotingMembers } from '../config/ensemble/member.ts';
 import { DEFAULT_HEALTH_PORT, getFallbackHealthPort } from '../config/health-port.ts';
 import { computeConfigFingerprint } from '../config/io/fingerprint.ts';
 import { getHealthPortFilePath } from '../config/io/health-port-file.ts';
 import { mayUseFallbackHealthPort } from '../config/io/shared-host.ts';
 import { buildMaskedPlan } from '../config/render/masked-plan.ts';
-import type { ConfigResolution } from '../config/resolve.ts';
+import type { ConfigResolution, ResolvedConfig } from '../config/resolve.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { type HealthServerOptions, startHealthServer } from '../health/io/http-server.ts';
 import { collectRuntimeMetrics, readJvmStats } from '../health/io/runtime-metrics.ts';
@@ -93,6 +95,8 @@ export class HealthEndpoint {
   #memberContext: MemberContext | undefined;
   #noQuorumSinceMs: number | undefined;
   #configFingerprint: string | undefined;
+  #fallbackPort: number | undefined;
+  #access: readonly PortAccess[] | undefined;
   #lastBackupMs: number | undefined;
   /** The temporary listener that answers on the client port until the JVM starts. */
   #standIn: ClientPortStandIn | undefined;
@@ -119,6 +123,17 @@ export class HealthEndpoint {
    */
   publishMember(member: MemberContext): void {
     this.#memberContext = member;
+  }
+
+  /** Logs whom each port admits, and adds that to /status. A file that changes later does not affect the server. */
+  publishAccess({ settings, ensemble }: Pick<ResolvedConfig, 'settings' | 'ensemble'>): void {
+    const healthPort = this.#fallbackPort ?? settings.healthPort;
+    this.#access = describeAccess({
+      ...this.#resolution.validationInput,
+      ensemble,
+      settings: { ...settings, healthPort },
+    });
+    this.#sources.log.write('info', formatAccessLogLine(this.#access));
   }
 
   /**
@@ -178,6 +193,7 @@ export class HealthEndpoint {
     const fallbackPort = getFallbackHealthPort(config.ensemble.myid);
     if ((await startHttpListener(settings.healthAddress, { ...listener, port: fallbackPort })).length > 0)
       return findings;
+    this.#fallbackPort = fallbackPort;
     this.#sources.log.write(
       'info',
       `port ${DEFAULT_HEALTH_PORT} is in use, so the health endpoint listens on port ${fallbackPort}`,
@@ -321,6 +337,7 @@ export class HealthEndpoint {
           ...buildMemberStatus(member.state.observation, member.membership, waiting !== undefined),
           approvedStops: this.announcedStops.approved,
         })),
+      access: this.#access,
       certificates: monitors.certificates,
       restore: describeRestore(member?.state.volume.stateData),
       lastBackupMs: this.#lastBackupMs,

@@ -82,6 +82,11 @@ export class Kdc {
     return path;
   }
 
+  /** Gives a principal a new key, which makes its keytabs stale. */
+  changeKey(principal: string): void {
+    this.#run('kadmin.local', '-r', REALM, 'cpw', '-randkey', principal);
+  }
+
   /** Kills the KDC and removes its files. */
   close(): void {
     this.#process.kill('SIGKILL');

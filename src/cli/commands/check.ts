@@ -1,9 +1,12 @@
 import { constants, statSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { describeAccess } from '../../config/access/describe-access.ts';
+import { formatAccessTable } from '../../config/access/port-access.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { readSecuritySteps, validateSecuritySteps } from '../../config/security-rollout.ts';
+import { findMissingLoginFiles } from '../../config/validation/auth/login-files.ts';
 import { findMissingFlagFiles } from '../../config/validation/jvm/flag-files.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
@@ -120,11 +123,13 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
     wouldEnd: javaFailure && formatExitReason(javaFailure),
     startedAs: supervisorPid,
   };
-  if (flags.output === 'json') printJson({ findings: findings.map(toJsonFinding), summary });
+  // A server with invalid settings opens no port.
+  const access = resolution.config === undefined ? [] : describeAccess(resolution.validationInput);
+  if (flags.output === 'json') printJson({ findings: findings.map(toJsonFinding), access, summary });
   else
     printWrappedLines([
       ...sortBySeverity(findings).map(formatFindingLine),
-      ...(flags.beforeRollout ? nameChartValues(findings) : []),
+      ...(flags.beforeRollout ? nameChartValues(findings) : formatAccessTable(access)),
       formatSummary(summary, resolution.unvalidatedConfig, findings),
     ]);
   return summary.wouldStart ? 0 : ExitCode.refused;
@@ -278,6 +283,7 @@ async function checkJvmFlags({ input, plan }: ResolvedConfig, resolution: Config
     getAccessError(path, constants.R_OK) === undefined;
   findingStore.report([
     ...findMissingFlagFiles(resolution.validationInput, { java: resolveRealPath(input.java), isAvailable }),
+    ...findMissingLoginFiles(resolution.validationInput, resolveRealPath(input.java)),
   ]);
   findingStore.report(
     await findRejectedFlags(resolution.validationInput, (args) => getJavaVersionOutput(input.java, args)),

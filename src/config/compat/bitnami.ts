@@ -13,7 +13,7 @@ const NETTY_FACTORY_ASSIGNMENT = [
   'serverCnxnFactory',
   'org.apache.zookeeper.server.NettyServerCnxnFactory',
 ] as const;
-const splitItems = (list = '') => list.split(/[\s,;]+/).filter((item) => item !== '');
+export const splitItems = (list = ''): string[] => list.split(/[\s,;]+/).filter((item) => item !== '');
 
 /**
  * Translates Bitnami's ZOO_SERVERS into `server.N` entries. Each item has the form `host:2888:3888[:role][::id]`. If no
@@ -72,7 +72,7 @@ function readUsers(prefix: string, read: ReadVariable): string {
  * Bitnami variables that are accepted without a warning, but have no translation of their own. Most are read when a
  * related on/off variable is translated. For example, the translation of ZOO_TLS_CLIENT_ENABLE reads
  * ZOO_TLS_PORT_NUMBER. The rest are not needed in zk-entrypoint:
- * - ALLOW_*: anonymous clients are allowed by default.
+ * - ALLOW_*: `checkBitnamiAccess` compares them with who is admitted.
  * - ZOO_CLIENT_PASSWORD: the warning about ZOO_CLIENT_USER covers it.
  * - ZOO_HC_TIMEOUT: the kubelet enforces the probe timeout.
  */
@@ -163,16 +163,12 @@ export const bitnami: ImageProfile = {
       ],
     })),
     // In Bitnami's image, this variable enables SASL, but unauthenticated clients are still accepted. In zk-entrypoint,
-    // it makes authentication mandatory.
+    // it makes authentication mandatory, unless ZK_CLIENT_LOGIN says otherwise.
     ZOO_ENABLE_AUTH: translateIfEnabled((read) => ({
       assignments: [
         ['ZK_CLIENT_LOGIN', 'require'],
         ['ZK_CLIENT_USERS', readUsers('ZOO_SERVER', read)],
       ],
-      behaviorChange: {
-        problem: 'unauthenticated clients are rejected, although the Bitnami image accepted them',
-        remedy: 'set ZK_CLIENT_LOGIN=accept until all clients authenticate',
-      },
     })),
     ZOO_CLIENT_USER: (_, read) =>
       isYes(read('ZOO_ENABLE_AUTH'))

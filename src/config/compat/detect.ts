@@ -59,18 +59,17 @@ export function isOtherImageSecret(name: string): boolean {
 
 /**
  * Returns the given variable names, plus the variables that depend on them. Only Bitnami's user and password variables
- * have dependents: the ZK_* settings that are derived from them, and the variables that enable authentication.
+ * have dependents: the ZK_* settings that are derived from them, and the variable that enables quorum authentication.
  */
 export function addDependentVariables(names: readonly string[]): readonly string[] {
-  const dependentVariables = [
-    'ZK_CLIENT_USERS',
-    'ZK_QUORUM_USERS',
-    'ZK_QUORUM_PASSWORD',
-    'ZOO_ENABLE_AUTH',
-    'ZOO_ENABLE_QUORUM_AUTH',
+  const includes = (pattern: RegExp) => names.some((name) => pattern.test(name));
+  return [
+    ...names,
+    ...(includes(/^ZOO_SERVER_(USER|PASSWORD)S(_FILE)?$/) ? ['ZK_CLIENT_USERS'] : []),
+    ...(includes(/^ZOO_QUORUM_\w*(USER|PASSWORD)S?(_FILE)?$/)
+      ? ['ZK_QUORUM_USERS', 'ZK_QUORUM_PASSWORD', 'ZOO_ENABLE_QUORUM_AUTH']
+      : []),
   ];
-  const hasCredentials = names.some((name) => /^ZOO_\w*(USER|PASSWORD)S?(_FILE)?$/.test(name));
-  return hasCredentials ? [...names, ...dependentVariables] : names;
 }
 
 /** The data and transaction log directories of other images. Confluent's are the same as zk-entrypoint's defaults. */

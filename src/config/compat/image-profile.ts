@@ -80,6 +80,12 @@ export interface TranslationInput {
 /** The values translated from another ZooKeeper image, indexed by zoo.cfg key or by zk-entrypoint variable name. */
 export type TranslatedValues = Map<string, RawValue>;
 
+/** The image whose variables were translated, with those variables by their original names. */
+export interface TranslatedImage {
+  readonly id: ImageProfile['id'];
+  readonly variables: ReadonlyMap<string, RawValue>;
+}
+
 /**
  * Creates a setting value that was translated from another ZooKeeper image. `source` is shown to the user, and names
  * the variable or path that the value came from.

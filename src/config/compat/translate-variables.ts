@@ -4,6 +4,7 @@ import { FOUR_LETTER_WORDS } from '../../zookeeper/four-letter/query-result.ts';
 import type { Origin, RawValue } from '../settings/read-setting.ts';
 import { splitList } from '../settings/setting.ts';
 import { setClientTlsMode } from './client-ports.ts';
+import { isVariableSet } from './detect.ts';
 import type {
   Assignment,
   CompatFinding,
@@ -85,6 +86,8 @@ export function translateVariables(
       remedy: 'remove one of them',
     });
   else if (serverListOrigin !== undefined) addServerList(values, servers, serverListOrigin);
+  // ZOO_ENABLE_AUTH only provides the default for this variable, so the two do not conflict.
+  if (isVariableSet('ZK_CLIENT_LOGIN', variables)) values.delete('ZK_CLIENT_LOGIN');
   mergeAdminServerKeys(values);
   findings.push(...dropUnknownCommands(values));
   // Determine whether the other image would open a plaintext client port by default. Bitnami's image always does. The

@@ -13,6 +13,7 @@ import {
   type CompatFinding,
   createTranslatedValue,
   type ImageProfile,
+  type TranslatedImage,
   type TranslatedValues,
   type TranslationInput,
 } from './image-profile.ts';
@@ -33,6 +34,7 @@ interface TranslationResult {
   /** The translated values. If the user also sets the corresponding ZK_* variable, that variable takes precedence. */
   readonly values: TranslatedValues;
   readonly findings: readonly CompatFinding[];
+  readonly image?: TranslatedImage | undefined;
 }
 
 /**
@@ -92,7 +94,7 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
       values.set('ZK_ENSEMBLE', createTranslatedValue(standaloneEntry, 'no server list, so standalone'));
     }
   }
-  return { values, findings };
+  return { values, findings, image: profile && { id: profile.id, variables: imageVariables.values } };
 }
 
 /**
@@ -231,7 +233,9 @@ function createIgnoredVariableFinding(
   variable: ForeignVariable,
   profile: ImageProfile | undefined,
 ): CompatFinding {
-  const replacement = profile?.ignoredVariables[variable.name];
+  const authVariable = variable.name.includes('QUORUM') ? 'ZK_QUORUM_USER' : 'ZK_CLIENT_USERS_FILE';
+  const isAboutLogin = /SASL|AUTH_(SCHEME|PROVIDER|ENABLE)|ENABLE_\w*AUTH/.test(variable.name);
+  const replacement = profile?.ignoredVariables[variable.name] ?? (isAboutLogin && authVariable);
   return {
     code: 'ZK-DIALECT-005',
     subject: variable.fullName,

@@ -3,6 +3,7 @@ import type { FileText } from '../../util/input.ts';
 import type { Platform } from '../../util/mounts.ts';
 import type { MemoryLimits } from '../../util/resources.ts';
 import type { Distribution } from '../../zookeeper/distribution.ts';
+import type { TranslatedImage } from '../compat/image-profile.ts';
 import type { Ensemble } from '../ensemble/member.ts';
 import type { ZooCfgEntry } from '../render/entry.ts';
 import type { Settings } from '../settings/table.ts';
@@ -20,6 +21,7 @@ export interface ValidationInput {
   readonly ensemble: Ensemble | undefined;
   /** The ZooKeeper installation. Undefined if none was found. */
   readonly distribution: Distribution | undefined;
+  readonly image?: TranslatedImage | undefined;
   readonly platform?: Platform | undefined;
   readonly heapBytes: number;
   readonly memory: MemoryLimits;

@@ -116,6 +116,9 @@ export function* checkDynamicMembership(input: ValidationInput): Generator<Findi
     yield createFinding('ZK-MEMBERSHIP-002', {
       subject: getEffectiveValue(input, key)?.subject ?? 'ZK_EXTRA_CONFIG',
       problem: `${key} cannot be set with ZK_MEMBERSHIP=dynamic`,
-      remedy: 'remove the key, or set ZK_MEMBERSHIP=static',
+      remedy:
+        key === 'skipACL'
+          ? 'remove the key after checking the stored ACLs, which then apply and can lock clients out, or set ZK_MEMBERSHIP=static'
+          : 'remove the key, or set ZK_MEMBERSHIP=static',
     });
 }

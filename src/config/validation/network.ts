@@ -1,65 +1,17 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { isQuorumOfOne } from '../render/zoo-cfg-entries.ts';
+import { listListeners } from '../access/listeners.ts';
 import { settingDefinitions } from '../settings/table.ts';
-import { getPlaintextAddress, getTlsStores, usesClientKeyStores } from '../settings/tls.ts';
+import { getTlsStores } from '../settings/tls.ts';
 import { isIPv6, isLoopback } from '../settings/types/hosts.ts';
-import { getEffectiveValue, getSystemProperty, isKeyEnabled } from './effective-values.ts';
+import { getSystemProperty } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
-import { listJvmArguments } from './jvm/command-line.ts';
-import {
-  areValuesKnown,
-  CLIENT_SASL_SETTINGS,
-  CLIENT_TLS_SETTINGS,
-  EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
-} from './unknown-values.ts';
-
-/** The default port of ZooKeeper's PrometheusMetricsProvider. */
-const DEFAULT_METRICS_PROVIDER_PORT = 7_000;
-
-/**
- * The zoo.cfg keys that open a port, except for the ports that are read directly from settings such as ZK_CLIENT_PORT.
- */
-const PORT_KEYS = ['secureClientPort', 'observerMasterPort', 'metricsProvider.httpPort'];
-
-/** Lists the ports that this member listens on, each with the variable or key that sets it. */
-export function listListeningPorts(input: ValidationInput): (readonly [variable: string, port: number])[] {
-  const { settings, ensemble, distribution } = input;
-  const runsInQuorumMode =
-    ensemble !== undefined &&
-    (ensemble.members.length > 1 || isQuorumOfOne({ settings, ensemble, distribution }));
-  const metricsProviderKey = 'metricsProvider.className';
-  const usesDefaultProviderPort =
-    getEffectiveValue(input, metricsProviderKey) && !getEffectiveValue(input, 'metricsProvider.httpPort');
-  const listeners: readonly (readonly [variable: string, port: number])[] = [
-    [settingDefinitions.clientPort.variable, settings.clientPort],
-    ['ZK_SERVER_PORT', runsInQuorumMode ? ensemble.self.serverPort : 0],
-    ['ZK_ELECTION_PORT', runsInQuorumMode ? ensemble.self.electionPort : 0],
-    [settingDefinitions.adminPort.variable, settings.adminPort],
-    [settingDefinitions.healthPort.variable, settings.healthPort],
-    [
-      settingDefinitions.jmxPort.variable,
-      Number(getSystemProperty(input, 'com.sun.management.jmxremote.port')?.value ?? 0),
-    ],
-    ...settings.metricsPorts.map((port) => [settingDefinitions.metricsPorts.variable, port] as const),
-    ...PORT_KEYS.map((key) => [key, Number(getEffectiveValue(input, key)?.value ?? 0)] as const),
-    [metricsProviderKey, usesDefaultProviderPort ? DEFAULT_METRICS_PROVIDER_PORT : 0],
-    ...listJvmArguments(input).map(({ argument, source }) => [source, parseAgentPort(argument)] as const),
-  ];
-  return listeners.filter(([, port]) => port > 0);
-}
-
-/** Returns the port on which a debugger or the Prometheus JMX exporter listens, or 0 for any other flag. */
-function parseAgentPort(flag: string): number {
-  const debuggerPattern = /^-(?:agentlib:jdwp=|Xrunjdwp:)(?=.*\bserver=y).*\baddress=(?:[^,]*:)?(\d+)(?:,|$)/;
-  const jmxExporterPattern = /^-javaagent:[^=]+=(?:(?:\[[^\]]*\]|[\w.-]+):)?(\d+):/;
-  return Number((debuggerPattern.exec(flag) ?? jmxExporterPattern.exec(flag))?.[1] ?? 0);
-}
+import { areValuesKnown, EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS } from './unknown-values.ts';
 
 /** Reports two listeners of this member on the same port, because one of them would fail to bind. */
 export function* checkPortConflicts(input: ValidationInput): Generator<Finding> {
-  const listeners = listListeningPorts(input).filter(([name]) => isPortKnown(input, name));
-  for (const [index, [variable, port]] of listeners.entries()) {
-    const [otherListener] = listeners.slice(0, index).find(([, earlierPort]) => earlierPort === port) ?? [];
+  const listeners = listListeners(input).filter(({ source }) => isPortKnown(input, source));
+  for (const [index, { source: variable, port }] of listeners.entries()) {
+    const otherListener = listeners.slice(0, index).find((earlier) => earlier.port === port)?.source;
     // Skip a conflict between the quorum port and the election port. The check of the server list already reports that
     // conflict, for all members at once.
     if (
@@ -103,53 +55,6 @@ export function* checkIpv4Stack(input: ValidationInput): Generator<Finding> {
       : '-Djava.net.preferIPv4Stack=true is set, so ZooKeeper listens only on IPv4, but this host has only IPv6 addresses and is unreachable from other hosts',
     remedy: 'remove that flag',
   });
-}
-
-const WILDCARD_ADDRESSES = ['0.0.0.0', '::', '[::]'];
-
-/** Reports an AdminServer that listens on all addresses. */
-export function* checkAdminServerExposure(input: ValidationInput): Generator<Finding> {
-  const { adminPort } = input.settings;
-  // ZooKeeper 3.4 has no AdminServer, so its zoo.cfg has no such entry.
-  if (adminPort === 0 || getEffectiveValue(input, 'admin.serverPort') === undefined) return;
-  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS)) return;
-  if (WILDCARD_ADDRESSES.includes(getEffectiveValue(input, 'admin.serverAddress')?.value ?? '0.0.0.0'))
-    yield createFinding('ZK-CLIENT-004', {
-      subject: 'ZK_ADMIN_PORT',
-      problem: `the AdminServer listens on port ${adminPort} of all addresses without a password, and from ZooKeeper 3.9 on it can download and restore snapshots`,
-      remedy: 'add admin.serverAddress=127.0.0.1 to ZK_EXTRA_CONFIG, or set ZK_ADMIN_PORT=0',
-    });
-}
-
-/**
- * Reports an open plaintext client port if the TLS port requires client certificates. Clients could use the plaintext
- * port to connect without a certificate.
- */
-export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> {
-  const { settings } = input;
-  if (getEffectiveValue(input, 'secureClientPort') === undefined || !usesClientKeyStores(settings)) return;
-  if (settings.clientTls !== undefined) return;
-  if (
-    !areValuesKnown(
-      input,
-      ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
-      ...CLIENT_TLS_SETTINGS,
-      ...CLIENT_SASL_SETTINGS,
-      'clientAddress',
-    )
-  )
-    return;
-  // If ssl.clientAuth is not set, ZooKeeper requires client certificates (X509Util.ClientAuth).
-  const requiresCertificates = /^need$/i.test(getEffectiveValue(input, 'ssl.clientAuth')?.value ?? 'need');
-  const requiresAuthentication =
-    isKeyEnabled(input, 'enforce.auth.enabled') || isKeyEnabled(input, 'sessionRequireClientSASLAuth');
-  if (requiresCertificates && !requiresAuthentication && !isLoopback(getPlaintextAddress(settings) ?? ''))
-    yield createFinding('ZK-TLS-021', {
-      subject: 'ZK_CLIENT_PORT',
-      problem: `port ${settings.clientPort} accepts clients without TLS and without a certificate, although secureClientPort requires one`,
-      remedy:
-        'set ZK_CLIENT_TLS=tls to bind the plaintext port to loopback, or ZK_CLIENT_TLS=both to keep it open',
-    });
 }
 
 /**

@@ -1,33 +1,28 @@
 import type { Finding } from '../../findings/finding.ts';
 import { settingDefinitions } from '../settings/table.ts';
+import { checkAccess } from './auth/access.ts';
 import { checkCredentials } from './auth/credentials.ts';
-import { checkDigestAlgorithm, checkEnforcedSchemes, checkJaasFile } from './auth/sasl.ts';
+import { checkDigestAlgorithm, checkJaasFile } from './auth/sasl.ts';
 import { checkDependentSettings } from './dependent-settings.ts';
 import { checkDistribution } from './distribution.ts';
 import { checkCommitLogCount, checkDependentKeys, checkExtraConfig } from './extra-config.ts';
 import type { ValidationInput } from './input.ts';
 import {
+  checkDebugger,
   checkIgnoredConfigFiles,
   checkJuteMaxBuffer,
   checkLauncherArguments,
-  checkRemoteAccess,
   checkZooKeeperProperties,
 } from './jvm/flags.ts';
 import { checkHeapFitsMemory, checkInitialHeap } from './jvm/heap.ts';
+import { checkUnreadProperties } from './jvm/unread-properties.ts';
 import {
   checkDynamicMembership,
   checkMemberAddresses,
   checkQuorumGroups,
   checkVoterCount,
 } from './membership.ts';
-import {
-  checkAdminServerExposure,
-  checkHealthAddress,
-  checkIpv4Stack,
-  checkLoopbackTlsPort,
-  checkPlaintextPort,
-  checkPortConflicts,
-} from './network.ts';
+import { checkHealthAddress, checkIpv4Stack, checkLoopbackTlsPort, checkPortConflicts } from './network.ts';
 import { checkSessionTimeouts, checkTimeoutOverflow, checkUnsafeKeys } from './server.ts';
 import { checkTlsConfig } from './tls/tls.ts';
 import { checkRiskyValues } from './values.ts';
@@ -43,8 +38,7 @@ const CHECKS: readonly Check[] = [
   checkMemberAddresses,
   checkVoterCount,
   checkDynamicMembership,
-  checkAdminServerExposure,
-  checkPlaintextPort,
+  checkAccess,
   checkLoopbackTlsPort,
   checkHealthAddress,
   checkIpv4Stack,
@@ -56,14 +50,14 @@ const CHECKS: readonly Check[] = [
   checkQuorumGroups,
   checkUnsafeKeys,
   checkCredentials,
-  checkEnforcedSchemes,
   checkJaasFile,
   checkDigestAlgorithm,
   checkTlsConfig,
   checkDistribution,
   checkLauncherArguments,
-  checkRemoteAccess,
+  checkDebugger,
   checkZooKeeperProperties,
+  checkUnreadProperties,
   checkJuteMaxBuffer,
   checkIgnoredConfigFiles,
 ];

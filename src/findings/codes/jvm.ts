@@ -123,4 +123,12 @@ export const jvmCodes = {
       "The previous container of this pod exited without recording a reason, and the kernel's OOM killer has killed a process on this node since that container started. Together, these facts suggest that the container exceeded its memory limit. In Kubernetes 1.28 and later, an OOM kill stops all processes of the container at once, so zk-entrypoint cannot write a termination message.",
     fix: 'Confirm the cause with `kubectl describe pod`. Then raise `resources.limits.memory` or lower `ZK_HEAP_SIZE`, as the message suggests.',
   },
+  'ZK-JVM-014': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'ZooKeeper does not read a property of this name',
+    cause:
+      'A `-D` flag resembles a ZooKeeper setting, but lacks the prefix `zookeeper.`, is misspelled, works only in zoo.cfg, or needs a newer version. The widely copied `-Dquorum.auth.enableSasl` and `-DrequireClientAuthScheme` protect nothing.',
+    fix: 'Use the form that the message names. The setting then takes effect for the first time, so enable SASL or TLS on a running ensemble by the steps in docs/security.md.',
+  },
 } satisfies CodeDefinitions;

@@ -232,4 +232,20 @@ export const manifestCodes = {
       "The container's command calls a program of another ZooKeeper image, such as `gosu`, so the container would exit with code 127.",
     fix: 'Remove the call, or build an image that adds the program. `gosu` and `su-exec` are not needed, because zk-entrypoint switches from root to `ZK_USER` by itself.',
   },
+  'ZK-MANIFEST-056': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A load balancer has neither authentication nor a restriction',
+    cause:
+      'A Service of the type LoadBalancer leads to a port that admits anyone. It has no source ranges, and no known annotation for an internal load balancer, so it may be reachable from the internet. A NetworkPolicy counts only with `externalTrafficPolicy: Local`, because it otherwise sees the addresses of nodes.',
+    fix: 'Require authentication, set `loadBalancerSourceRanges`, or remove the port from the Service. Ignore this warning if something outside the manifest, such as a firewall, restricts the load balancer.',
+  },
+  'ZK-MANIFEST-057': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A network restriction has no effect or can be bypassed',
+    cause:
+      'Source ranges and internal load balancers restrict only their own Service, and only if its type is LoadBalancer. NetworkPolicies add up, so a rule that admits everyone defeats a narrower one. Most network plugins do not apply them to pods with `hostNetwork`.',
+    fix: 'Give every route to the port the same restriction, or remove the route that the message names.',
+  },
 } satisfies CodeDefinitions;

@@ -21,7 +21,7 @@ export const migrationCodes = {
     title: 'A variable of another image has no effect or behaves differently',
     cause:
       "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, is overridden by a mounted zoo.cfg, or holds a JVM flag that the installed Java rejects. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
-    fix: 'Correct the variable, use the replacement that the message names, or remove the variable. If a mounted zoo.cfg overrides it, remove either the variable or the mount. If Java rejects one of its flags, correct or remove that flag. If the warning is about `ZOO_ENABLE_AUTH` and you want to keep accepting unauthenticated clients, set `ZK_CLIENT_LOGIN=accept`.',
+    fix: 'Correct the variable, use the replacement that the message names, or remove the variable. If a mounted zoo.cfg overrides it, remove either the variable or the mount. If Java rejects one of its flags, correct or remove that flag. If the warning is about `ZOO_ENABLE_AUTH`, choose a value for `ZK_CLIENT_LOGIN`, as docs/migration.md#bitnami describes.',
   },
   'ZK-DIALECT-008': {
     severity: 'error',

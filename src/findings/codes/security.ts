@@ -2,6 +2,30 @@ import type { CodeDefinitions } from './definition.ts';
 
 /** Codes about SASL authentication and TLS. */
 export const securityCodes = {
+  'ZK-ACCESS-001': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A setting that restricts access has no effect',
+    cause:
+      'A setting asks for authentication, but the port does not. For example, client certificates are required while TLS is off, or the flag that requires SASL is in a variable that is not read.',
+    fix: 'Complete or remove the setting that the message names. `zk-entrypoint check` shows whom each port admits.',
+  },
+  'ZK-ACCESS-002': {
+    severity: 'warning',
+    strict: 'never',
+    title: "Bitnami's image gave more protection with these variables",
+    cause:
+      "With `ZOO_ENABLE_AUTH`, Bitnami's image restricts the ACLs of `/`, `/zookeeper` and `/zookeeper/quota` on a new volume. zk-entrypoint changes no ACL, so with `ZK_CLIENT_LOGIN=accept`, anyone can write to a new ensemble. That image also refuses to start with more passwords than users, or with neither authentication nor `ALLOW_ANONYMOUS_LOGIN=yes`.",
+    fix: "Follow the message, and see docs/migration.md#bitnami. The check does not read the ACLs. If they are set, as on a volume from Bitnami's image, you can ignore a warning about them.",
+  },
+  'ZK-ACCESS-003': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A TLS port admits nobody',
+    cause:
+      '`ssl.clientAuth` or `ssl.quorum.clientAuth` has a value on which every handshake fails, or clients must use a scheme that is not available to them, such as `x509` with `ssl.clientAuth=none`.',
+    fix: 'Use `need`, `want` or `none`, and correct `enforce.auth.schemes`.',
+  },
   'ZK-LOGIN-001': {
     severity: 'error',
     title: 'The authentication settings are inconsistent',
@@ -60,6 +84,45 @@ export const securityCodes = {
       'A file with SASL passwords has changed, but ZooKeeper reads passwords only at startup, so the server still uses the previous ones. This is a risk if the file is `ZK_QUORUM_PASSWORD_FILE`, which holds the password with which this member logs in to the others. After a restart, this member would send the new password, and members that know only the previous one would reject it.',
     fix: 'If `ZK_QUORUM_PASSWORD_FILE` has changed, and you are not following the steps in docs/security.md#rotate-a-password, put the previous password back before any member restarts. In all other cases, restart the members one at a time to apply the change.',
   },
+  'ZK-LOGIN-010': {
+    severity: 'error',
+    title: 'The JAAS file is invalid',
+    cause:
+      'Java cannot parse the JAAS file, or it lacks a section for authentication between members. ZooKeeper would exit, often with the misleading error "No JAAS configuration section named \'Server\' was found".',
+    fix: 'Put values in double quotes, and a semicolon after the last option of each module and after each closing brace. Start comments with `//`. Save the file as UTF-8 without a byte order mark.',
+  },
+  'ZK-LOGIN-011': {
+    severity: 'warning',
+    strict: 'never',
+    title: "The server's SASL login is likely to fail",
+    cause:
+      'The JAAS file starts with a byte order mark, or names a keytab or login module that is missing. Another cause is Kerberos without a krb5.conf, which the image does not contain.',
+    fix: 'Correct or mount the file that the message names.',
+  },
+  'ZK-LOGIN-012': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'No client can be the super user',
+    cause:
+      'ZooKeeper compares the name of the super user with the whole name of a client. With Kerberos, that includes the host and the realm, unless `kerberos.removeHostFromPrincipal` or `kerberos.removeRealmFromPrincipal` is `true`. With passwords, the JAAS file must list the user.',
+    fix: 'Correct `ZK_SUPER_USER`. Do not change those two keys instead, because existing ACLs depend on them.',
+  },
+  'ZK-LOGIN-013': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'zk-entrypoint cannot log in to change the membership',
+    cause:
+      'With `ZK_MEMBERSHIP=dynamic`, zk-entrypoint adds and removes members as a client of its own server. Your zoo.cfg keys or JVM flags require a login, but it takes credentials only from its own variables. The ensemble serves, but cannot be scaled.',
+    fix: 'Move the users from your JAAS file to `ZK_CLIENT_USERS_FILE`, remove the flag for that file, and set `ZK_CLIENT_LOGIN=require`. Alternatively, set `ZK_MEMBERSHIP=static`.',
+  },
+  'ZK-LOGIN-014': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The server rejects the request to add this member',
+    cause:
+      'This new member serves clients, but is not part of the ensemble, because its server rejects the request to add it. Usually the server requires a login that zk-entrypoint does not have (`ZK-LOGIN-013`).',
+    fix: 'Run `zk-entrypoint check` in this member, and correct the settings that it names. The member keeps trying.',
+  },
   'ZK-TLS-002': {
     severity: 'error',
     title: 'A key store or trust store cannot be used',
@@ -101,7 +164,7 @@ export const securityCodes = {
     severity: 'warning',
     title: 'Other members or clients would reject this certificate',
     cause:
-      'The TLS handshake with this member would fail for one of three reasons. The CA that issued its certificate is not in the quorum trust store, the certificate lacks a required key usage, or Java does not accept the certificate.',
+      'The TLS handshake with this member would fail for one of three reasons. The CA that issued its certificate is not in the quorum trust store, the certificate lacks a required key usage, or Java does not accept the certificate. A member also reports this for a day after a renewal has changed the CA that clients must trust.',
     fix: 'Add the CA to the trust store, or reissue the certificate as the message describes. This check assumes that all members use the same trust store. If the other members have their own trust stores, and those contain the CA, a warning about the CA is harmless. In that case, add this code to `ZK_IGNORE_FINDINGS`.',
   },
   'ZK-TLS-015': {
@@ -145,7 +208,7 @@ export const securityCodes = {
     title: 'The plaintext client port bypasses mTLS',
     cause:
       'The TLS port requires client certificates, but the plaintext client port is also open to the network, so clients can connect without a certificate.',
-    fix: 'Set `ZK_CLIENT_TLS=tls`, which binds the plaintext port to loopback. If some clients still need the plaintext port while they migrate to TLS, set `ZK_CLIENT_TLS=both` instead.',
+    fix: 'Set `ZK_CLIENT_TLS=tls`, which binds the plaintext port to loopback. While clients still migrate to TLS, set `ZK_CLIENT_TLS=both`. The warning then remains, but never prevents a start.',
   },
   'ZK-TLS-022': {
     severity: 'warning',

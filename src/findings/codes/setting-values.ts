@@ -38,7 +38,7 @@ const riskyValueWarnings = {
   },
   'ZK-CONFIG-004': {
     riskyValues: { skipACL: (value) => value === 'yes' },
-    consequence: 'anyone who can reach the client port can read, change and delete all data',
+    consequence: 'every client that is admitted can read, change and delete all data',
     remedy: 'remove skipACL; to repair an ACL, set ZK_SUPER_USER instead',
   },
   'ZK-PURGE-001': {

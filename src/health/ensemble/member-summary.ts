@@ -179,9 +179,19 @@ export function summarizeMember(
   // replace them with a description of the loading or syncing.
   const activity = memberState.mode === undefined ? memberState.details?.activity : undefined;
   const problems = activity === undefined ? memberState.problems : [activity.description];
-  const state = addMissingVoteProblem({ ...memberState, problems });
+  const state = addMissingVoteProblem({
+    ...memberState,
+    problems: [...problems, ...listJoinProblems(memberState)],
+  });
   // A stalled member also drops out of the quorum, or stops in the middle of a sync. Those are symptoms too.
   return { ...state, problems: listStallProblems(state.stall) ?? state.problems };
+}
+
+/** Returns why a new member, although it serves, is not added to the ensemble. */
+export function listJoinProblems({ details }: MemberSummary): string[] {
+  return (details?.findings ?? [])
+    .filter(({ code }) => code === 'ZK-LOGIN-014')
+    .map(({ problem }) => problem);
 }
 
 function hasFullVolume(report: Status | undefined): boolean {

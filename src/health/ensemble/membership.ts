@@ -3,7 +3,7 @@ import { findScaleDowns, formatScaleCommand } from '../../quorum/reconfig/scalin
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
-import { hasConflictingData, type MemberSummary } from './member-summary.ts';
+import { hasConflictingData, listJoinProblems, type MemberSummary } from './member-summary.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
 import { findStartingPods, hasPod, type PodStates } from './pod-states.ts';
 
@@ -116,7 +116,8 @@ function compareMembers(
     hasConflictingData(member) ||
     (member.serves && history !== undefined && (member.details?.history ?? history).id !== history.id);
   const joiningMembers = membersOutsideConfiguration.filter(
-    (member) => !member.removed && !isStuck(member) && !hasOtherData(member),
+    (member) =>
+      !member.removed && !isStuck(member) && !hasOtherData(member) && listJoinProblems(member).length === 0,
   );
   const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) => {
     if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';

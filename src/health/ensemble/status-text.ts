@@ -57,6 +57,7 @@ export function formatWideStatus(view: StatusView, colorize: Colorize): string {
     ...formatMembers(view, formatMessages(view.attention, view, colorize, width), table, width),
     formatMessages(view.notes, view, colorize, width),
     formatTable(view.resources, listFieldLabels(view.resources.entries), colorize, width),
+    ...view.access.map((section) => formatTable(section, listFieldLabels(section.entries), colorize, width)),
     formatMessages(view.membership, view, colorize, width),
     formatNextStep(view, width),
   ]);

@@ -1,3 +1,4 @@
+import { listAccessFields } from '../../config/access/port-access.ts';
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
 import { formatCount } from '../../util/text-table.ts';
@@ -44,6 +45,8 @@ export interface StatusView {
   readonly notes: StatusSection;
   readonly resources: StatusSection;
   readonly membership: StatusSection;
+  /** Whom each port admits. Members that differ, as during a rollout, get separate sections. */
+  readonly access: readonly StatusSection[];
 }
 
 export interface StatusSection {
@@ -142,6 +145,7 @@ export function buildStatusView(
           : [],
       ),
     },
+    access: listAccessSections(status.members, stripDomain),
     membership: {
       title: 'Membership',
       entries:
@@ -243,6 +247,28 @@ function describeUncompared(members: readonly MemberSummary[]): string | undefin
     ([reason, names]) => `The data of ${names.join(', ')} was not compared: ${reason}.`,
   );
   return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+function listAccessSections(
+  members: readonly MemberSummary[],
+  shorten: (name: string) => string,
+): StatusSection[] {
+  const groups = new Map<string, { names: string[]; entries: StatusEntry[] }>();
+  for (const { name, host, details } of members) {
+    if (details?.access === undefined) continue;
+    const entries = details.access.map((port) => ({
+      title: port.name,
+      fields: listAccessFields(port.address === host ? { ...port, address: 'own address' } : port),
+    }));
+    const key = JSON.stringify(entries);
+    groups.set(key, { names: [...(groups.get(key)?.names ?? []), shorten(name)], entries });
+  }
+  const unknownNames = members.filter(({ details }) => !details?.access).map(({ name }) => shorten(name));
+  const caveat = unknownNames.length === 0 ? '' : ` (unknown for ${unknownNames.join(', ')})`;
+  return [...groups.values()].map(({ names, entries }) => ({
+    title: `Access to ${names.join(', ')}${caveat}`,
+    entries,
+  }));
 }
 
 /** With a schedule, the members record only the backups of the job. */

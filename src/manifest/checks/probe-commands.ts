@@ -1,5 +1,5 @@
+import { listListeners } from '../../config/access/listeners.ts';
 import { isLoopback } from '../../config/settings/types/hosts.ts';
-import { listListeningPorts } from '../../config/validation/network.ts';
 import { matchRoute } from '../../health/routes.ts';
 import { buildFourLetterWhitelist } from '../../zookeeper/four-letter/query-result.ts';
 import { hasValueAt, listAt, stringAt, stringsAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
@@ -153,8 +153,9 @@ function classifyNetworkProbe(
       target: `httpGet ${path}`,
     };
   }
-  const [portSettingName] =
-    listListeningPorts(validationInput).find(([, openPort]) => openPort === portNumber) ?? [];
+  const portSettingName = listListeners(validationInput).find(
+    (listener) => listener.port === portNumber,
+  )?.source;
   if (portSettingName === undefined)
     return hasSidecars(workload)
       ? { kind: 'unknown', target }

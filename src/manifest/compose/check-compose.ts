@@ -36,6 +36,7 @@ import { checkHealthcheck } from './healthcheck.ts';
 import { interpolate } from './interpolate.ts';
 import { listMounts } from './mounts.ts';
 import { checkMissingServerList, checkPeerConnectivity, findPeers } from './peers.ts';
+import { describeComposeReach } from './ports.ts';
 import type { ComposeContext, ComposeFile, ComposeService } from './service.ts';
 
 /** A placeholder for the container id, which Docker uses as the default host name. */
@@ -153,7 +154,15 @@ function checkService(
     ...checkPeerConnectivity(service, peers, context),
     ...checkMissingServerList(service, services),
   );
-  return buildCheckResult({ title, isComposeService: true, container, imageProfile, pods: [pod], findings });
+  return buildCheckResult({
+    title,
+    isComposeService: true,
+    container,
+    imageProfile,
+    pods: [pod],
+    findings,
+    access: describeComposeReach(service, context),
+  });
 }
 
 /**

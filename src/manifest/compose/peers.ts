@@ -6,13 +6,13 @@ import { createFinding, type Finding } from '../../findings/finding.ts';
 import {
   entriesAt,
   hasValueAt,
-  listAt,
   stringAt,
   stringsAt,
   valueAt,
   type YamlValue,
 } from '../objects/yaml-value.ts';
 import { interpolate } from './interpolate.ts';
+import { listPortMappings, usesHostNetwork } from './ports.ts';
 import type { ComposeContext, ComposeService } from './service.ts';
 
 /** Returns the other services of the file that are members of the same ensemble. */
@@ -136,10 +136,6 @@ export function* checkPeerConnectivity(
     );
 }
 
-function usesHostNetwork(service: YamlValue): boolean {
-  return stringAt(service, 'network_mode') === 'host';
-}
-
 /** Lists every name and static IP address at which a container in the file can be reached. */
 function listContainerNames({ document, dotenv }: ComposeContext): string[] {
   return entriesAt(document, 'services')
@@ -195,19 +191,10 @@ function isUnresolvable({ host }: Member, { tree, pod }: ComposeService, context
  */
 function listPublishedPorts(
   service: YamlValue,
-  { dotenv }: ComposeContext,
+  context: ComposeContext,
 ): (readonly [host: number, target: number])[] | undefined {
-  const mappings = listAt(service, 'ports').map(
-    (port) =>
-      interpolate(stringAt(port) ?? `${stringAt(port, 'published') ?? 0}:${stringAt(port, 'target')}`, dotenv)
-        .value,
+  const pairs = listPortMappings(service, context).map(
+    ({ published, target }) => [Number(published), Number(target)] as const,
   );
-  if (mappings.some((text) => /[$-]/.test(text))) return undefined;
-  return mappings.map((text) => {
-    const [containerPort, hostPort] = text
-      .replace(/\/\w+$/, '')
-      .split(':')
-      .toReversed();
-    return [Number(hostPort), Number(containerPort)];
-  });
+  return pairs.flat().some(Number.isNaN) ? undefined : pairs;
 }

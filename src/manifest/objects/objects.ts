@@ -45,19 +45,20 @@ export function labelsAt(tree: YamlValue, ...path: readonly (string | number)[])
 
 /**
  * Checks whether a LabelSelector matches the labels of a pod. An empty selector matches all pods, and a missing
- * selector matches none (Kubernetes docs, "Labels and Selectors"). In `matchExpressions`, only the operator `In` is
- * evaluated. Expressions with other operators are assumed to match.
+ * selector matches none (Kubernetes docs, "Labels and Selectors").
  */
 export function matchesSelector(selector: YamlValue, labels: Labels): boolean {
   if (selector === undefined || selector === null) return false;
-  const inExpressions = listAt(selector, 'matchExpressions').filter(
-    (expression) => stringAt(expression, 'operator') === 'In',
-  );
+  const matchesExpression = (expression: YamlValue) => {
+    const operator = stringAt(expression, 'operator') ?? '';
+    const value = labels.get(stringAt(expression, 'key') ?? '');
+    const isPresent =
+      value !== undefined && (operator.includes('Exist') || stringsAt(expression, 'values').includes(value));
+    return operator.includes('Not') ? !isPresent : isPresent;
+  };
   return (
     [...labelsAt(selector, 'matchLabels')].every(([key, value]) => labels.get(key) === value) &&
-    inExpressions.every((expression) =>
-      stringsAt(expression, 'values').includes(labels.get(stringAt(expression, 'key') ?? '') ?? ''),
-    )
+    listAt(selector, 'matchExpressions').every(matchesExpression)
   );
 }
 

@@ -1,3 +1,4 @@
+import type { PortAccess } from '../../config/access/port-access.ts';
 import {
   addDependentVariables,
   isGeneratedConfig,
@@ -10,9 +11,10 @@ import type { Machine } from '../../config/machine.ts';
 import { type ConfigResolution, resolveConfig } from '../../config/resolve.ts';
 import { listSecretVariables, settingEntries } from '../../config/settings/table.ts';
 import type { VersionAssumption } from '../../config/sources.ts';
-import type { Finding } from '../../findings/finding.ts';
+import { type Finding, hasErrors } from '../../findings/finding.ts';
 import type { Variables } from '../../util/input.ts';
 import { DEFAULT_VERSION } from '../../zookeeper/version.ts';
+import { describePodAccess } from '../access/pod-access.ts';
 import { parseMemoryQuantity } from '../objects/yaml-value.ts';
 import {
   type ContainerEnvironment,
@@ -63,6 +65,7 @@ export interface ResolvedPod extends Pick<PodDescription, 'name' | 'variables'> 
   /** The problems in the pod's configuration. Their text may still contain secrets, which `buildCheckResult` masks. */
   readonly findings: readonly Finding[];
   readonly secrets: readonly string[];
+  readonly access: readonly PortAccess[];
 }
 
 /**
@@ -219,14 +222,18 @@ export async function resolvePod(
     !hasUnknownZooCfg &&
     !isConfigUnavailable &&
     !unknownVariables.some((variable) => /DATA_(LOG_)?DIR/.test(variable));
+  const lacksSettings = hasMissingSource || hasUnknownZooCfg || isConfigUnavailable;
+  const access = describePodAccess(resolution.validationInput, { unknownVariables, lacksSettings });
+  const isAccessUnknown = access.every(({ admits }) => admits === 'unknown');
   return {
+    access: hasErrors(findings) ? [] : access,
     name,
     variables,
     resolution,
     ensemble,
     isServerListUnknown,
     hasKnownDataDirs,
-    findings,
+    findings: findings.filter(({ code }) => !(isAccessUnknown && code.startsWith('ZK-ACCESS-'))),
     secrets,
   };
 }

@@ -127,27 +127,30 @@ function cleanUpDynamicConfig({ log, lockedVolume, state }: MemberContext): void
  * - An operator has allowed ZooKeeper to start without a snapshot (snapshot.trust.empty).
  */
 function planStartupFiles({ observation, isResyncing }: MemberState): ResolvedConfig['plan'] {
-  const { member, volume, usedConsents } = observation;
+  const { member, usedConsents } = observation;
   const { plan, input, settings } = member.config;
   const currentInput = refreshSnapshotBytes(input);
   const hasSnapshotSizeChanged = currentInput.snapshotBytes !== input.snapshotBytes;
   const shouldTrustEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
-  const isRestoredSingleMember = volume.stateData?.restored !== undefined && member.peers.length === 0;
-  if (!shouldTrustEmptySnapshots && !isResyncing && !isRestoredSingleMember && !hasSnapshotSizeChanged)
+  const serverSettings = getServerSettings(observation);
+  if (!shouldTrustEmptySnapshots && !isResyncing && serverSettings === settings && !hasSnapshotSizeChanged)
     return plan;
   return makePlan({
     ...currentInput,
-    settings: isRestoredSingleMember ? disableStandaloneMode(settings) : settings,
+    settings: serverSettings,
     isResyncing,
     ...(shouldTrustEmptySnapshots ? { trustEmptySnapshots: true } : {}),
   });
 }
 
 /**
- * Makes a restored single server run as a quorum of one, so that its leader election starts a new epoch. A standalone
- * server would continue from the last zxid of the backup, although clients have already seen later zxids.
+ * Returns the settings with which the server runs. A restored single server becomes a quorum of one, so that its leader
+ * election starts a new epoch. A standalone server would continue from the last zxid of the backup, although clients
+ * have already seen later zxids.
  */
-function disableStandaloneMode(settings: Settings): Settings {
+export function getServerSettings({ member, volume }: MemberState['observation']): Settings {
+  const { settings } = member.config;
+  if (volume.stateData?.restored === undefined || member.peers.length > 0) return settings;
   return { ...settings, extraConfig: [...settings.extraConfig, ['standaloneEnabled', 'false']] };
 }
 

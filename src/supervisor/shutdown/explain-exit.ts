@@ -11,6 +11,7 @@ import { createFinding, type Finding, formatProblem, selectRemedy } from '../../
 import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
+import { resolveRealPath } from '../../platform/fs/paths.ts';
 import { probeWriteError } from '../../platform/fs/probe-write.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
 import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
@@ -27,6 +28,7 @@ import { formatSize } from '../../util/units.ts';
 import { extractJvmError } from '../../zookeeper/jvm-errors.ts';
 import type { MemberContext } from '../context.ts';
 import { explainCriticalThreadFailure, explainExit } from '../diagnosis/exit-codes.ts';
+import { diagnoseLoginFailure } from '../diagnosis/login-failures.ts';
 import { adviseAfterOomKill, type JvmExitContext } from '../diagnosis/memory-advice.ts';
 import { findLastRootCause } from '../diagnosis/zookeeper-errors.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
@@ -97,6 +99,11 @@ async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmEx
   if (volumeFailure !== undefined) return { ...reason, ...volumeFailure };
 
   const hasResponded = reason.servingMs !== undefined;
+  const loginFailure = hasResponded
+    ? undefined
+    : diagnoseLoginFailure(errorLog, resolution.validationInput, resolveRealPath(config.input.java));
+  if (loginFailure !== undefined) return { ...reason, ...loginFailure };
+
   let errorMessage = findLastRootCause(errorLog);
   if (errorMessage === undefined && !hasResponded) {
     errorMessage =

@@ -13,6 +13,9 @@ export interface StartupHost extends SupervisorScope {
   readonly lock: VolumeLock;
   readonly requests: ControlRequests;
   readonly lifecycle: Pick<Lifecycle, 'stop' | 'phase' | 'jvm'>;
-  readonly endpoint: Pick<HealthEndpoint, 'open' | 'publishMember' | 'releaseClientPort' | 'announcedStops'>;
+  readonly endpoint: Pick<
+    HealthEndpoint,
+    'open' | 'publishMember' | 'publishAccess' | 'releaseClientPort' | 'announcedStops'
+  >;
   readonly tasks: Pick<BackgroundTasks, 'startFindingRechecks' | 'startTlsReload'>;
 }

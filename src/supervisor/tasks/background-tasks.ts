@@ -246,7 +246,7 @@ export class BackgroundTasks {
     void runner.run('control socket', () => serveScaleRequests(member));
     void runner.run('dynamic configuration watch', () => watchCommittedConfig(member, runner));
     void runner.runPeriodically('dynamic configuration save', CONFIG_SAVE_INTERVAL_MS, saveConfig);
-    void runner.run('ensemble join', () => joinEnsemble(member));
+    void runner.run('ensemble join', () => joinEnsemble(member, this.#resolution.findingStore));
     const { hasServiceAccountToken } = await import('../../platform/network/kubernetes-api.ts');
     if (!hasServiceAccountToken(process.env)) return;
     const { isRemovedPodKept, removeScaledAwayMembers } = await import('./reconfig/remove-scaled-away.ts');

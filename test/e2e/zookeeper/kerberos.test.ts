@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import { Kdc, REALM } from '../../support/kdc.ts';
@@ -11,11 +10,11 @@ import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { queryMemberProbe } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
-  getTestJavaHome,
   getTestZooKeeperHome,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 import { runEntrypoint } from '../../support/run-program.ts';
+import { runZkCli } from '../../support/zk-cli.ts';
 
 const WORK_DIR = join('/dev/shm', `zk-kerberos-test-${process.pid}`);
 const krb5kdcPath = fetchKrb5kdc();
@@ -58,34 +57,15 @@ const withKerberos =
     createEntrypointLaunch({
       ZK_KERBEROS_KEYTAB: join(kdc.directory, `keytab-${spec.id}`),
       ZK_KERBEROS_PRINCIPAL: `zookeeper/_HOST@${REALM}`,
+      ZK_SUPER_USER: `ops@${REALM}`,
       ZK_KERBEROS_CONF: kdc.krb5ConfPath,
       ZK_TLS_WORK_DIR: join(WORK_DIR, String(spec.id)),
       ...(enforcesAuthentication ? {} : { ZK_CLIENT_LOGIN: 'accept' }),
       ...extraEnv,
     })(spec);
 
-/** Runs the ZooKeeper CLI against a member with the given JVM flags, and returns its output. */
-async function runZkCli({ host, port }: LocalMember, flags: readonly string[], ...args: readonly string[]) {
-  const lib = join(getTestZooKeeperHome(), 'lib');
-  const jars = readdirSync(lib).map((name) => join(lib, name));
-  const java = join(getTestJavaHome(), 'bin/java');
-  const commonFlags = ['-Dzookeeper.sasl.client.canonicalize.hostname=false', '-XX:TieredStopAtLevel=1'];
-  const mainArgs = [
-    '-cp',
-    jars.join(':'),
-    'org.apache.zookeeper.ZooKeeperMain',
-    '-server',
-    `${host}:${port}`,
-  ];
-  const { stdout, stderr } = await execa(java, [...commonFlags, ...flags, ...mainArgs, ...args], {
-    reject: false,
-    timeout: 300_000,
-  });
-  return `${stdout}\n${stderr}`;
-}
-
 describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authentication', () => {
-  it('the members form a quorum and accept only clients that have a Kerberos ticket', async () => {
+  it('the members form a quorum and accept only clients that have a Kerberos ticket, and the super user bypasses ACLs', async () => {
     ensemble = await createLocalEnsemble({ size: 3, launch: withKerberos() });
     for (const { id, host } of ensemble.members) kdc.createKeytab(`keytab-${id}`, buildPrincipal(host));
     for (const member of ensemble.members) member.start();
@@ -107,8 +87,26 @@ describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authenticat
       `-Djava.security.auth.login.config=${join(WORK_DIR, '1/jaas.conf')}`,
       `-Djava.security.krb5.conf=${kdc.krb5ConfPath}`,
     ];
-    const created = await runZkCli(second, flags, 'create', '/kerberos', 'x', `sasl:zookeeper:cdrwa`);
-    if (enforcesAuthentication) expect(created).toMatch(/Created \/kerberos/);
+    const created = await runZkCli(
+      second,
+      flags,
+      'create',
+      '/kerberos',
+      'protected-value',
+      'sasl:other:cdrwa',
+    );
+    if (enforcesAuthentication) {
+      expect(created).toMatch(/Created \/kerberos/);
+      expect(await runZkCli(second, flags, 'get', '/kerberos')).toContain('Insufficient permission');
+      const jaasPath = join(kdc.directory, 'ops.jaas');
+      const options = `useKeyTab=true keyTab="${kdc.createKeytab('ops', 'ops')}" principal=ops`;
+      writeFileSync(
+        jaasPath,
+        `Client { com.sun.security.auth.module.Krb5LoginModule required ${options}; };`,
+      );
+      const superUserFlags = [...flags, `-Djava.security.auth.login.config=${jaasPath}`];
+      expect(await runZkCli(second, superUserFlags, 'get', '/kerberos')).toContain('protected-value');
+    }
     const { env } = withKerberos()({
       id: 1,
       directory: first.directory,

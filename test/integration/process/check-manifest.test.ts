@@ -30,7 +30,7 @@ describe('check --manifest', () => {
       expect([exitCode, stdout]).toEqual([
         0,
         expect.stringMatching(
-          /^StatefulSet\/zk: 3 pods .*0 errors, 0 warn.*\n.*kubectl apply --dry-run=server.*$/,
+          /^ACCESS [\s\S]*\nStatefulSet\/zk: 3 pods .*0 errors, 0 warn.*\n.*kubectl apply --dry-run=server.*$/,
         ),
       ]);
     }

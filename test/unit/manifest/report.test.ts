@@ -14,6 +14,7 @@ const createResult = (findings: readonly PodFinding[], ours = true) =>
     title: 'StatefulSet/zk',
     ours,
     checked: ours,
+    access: [],
     pods: ['zk-0', 'zk-1'],
     findings,
   }) as unknown as CheckResult;

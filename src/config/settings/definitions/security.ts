@@ -5,6 +5,7 @@ import {
   passwordType,
   saslUserName,
   superDigestType,
+  superUserName,
   userListType,
 } from '../types/credentials.ts';
 import { portType } from '../types/numbers.ts';
@@ -105,10 +106,10 @@ export const authSettings = {
       'Whether client authentication is disabled (`off`), optional (`accept`) or mandatory (`require`). If neither ZK_CLIENT_USERS nor a keytab is set, `require` means that clients must present a TLS certificate.',
     goesTo: 'zoo.cfg authProvider.sasl, enforce.auth.*',
   }),
-  superUser: defineOptionalSetting('ZK_SUPER_USER', saslUserName, {
+  superUser: defineOptionalSetting('ZK_SUPER_USER', superUserName, {
     whenUnset: 'no super user',
     description:
-      'The user that bypasses all ACLs. Set it to a user from ZK_CLIENT_USERS, or to the name of a Kerberos principal.',
+      'The user that bypasses all ACLs. Set it to a user from ZK_CLIENT_USERS or from your own JAAS file, or to a full Kerberos principal with its realm.',
     goesTo: 'zoo.cfg superUser',
   }),
   superDigest: defineOptionalSetting('ZK_SUPER_DIGEST', superDigestType, {
@@ -132,7 +133,7 @@ export const authSettings = {
   }),
   kerberosConf: defineOptionalSetting('ZK_KERBEROS_CONF', absolutePath, {
     whenUnset: '/etc/krb5.conf',
-    description: 'The krb5.conf file, which defines the realm and its KDC.',
+    description: 'The krb5.conf file, which defines the realm and its KDC. The image has none.',
     goesTo: 'java command -Djava.security.krb5.conf',
   }),
 };

@@ -25,6 +25,11 @@ export const saslUserName: ValueType<string> = defineValueType(
   (text) => (USER_NAME_PATTERN.test(text) ? text : undefined),
 );
 
+export const superUserName: ValueType<string> = defineValueType(
+  'a user name, or a Kerberos principal such as ops@EXAMPLE.COM',
+  (text) => (/^[A-Za-z0-9][\w.$-]{0,63}(\/[\w.-]+)?(@[\w.-]+)?$/.test(text) ? text : undefined),
+);
+
 export const passwordType: ValueType<string> = {
   description: `a password of at least ${MIN_PASSWORD_LENGTH} characters`,
   parse(text) {

@@ -2,6 +2,7 @@ import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { SECRET_PERMISSIONS_ADVICE } from '../../../util/platform-advice.ts';
 import { isKeySupportedBy } from '../../../zookeeper/config-keys.ts';
 import { formatZooKeeperVersion } from '../../../zookeeper/version.ts';
+import { findOwnJaasFile, findSaslCredential, listLoginModules } from '../../access/jaas-config.ts';
 import {
   getClientAuthMethod,
   getClientAuthMode,
@@ -9,12 +10,13 @@ import {
   getQuorumAuthMethod,
 } from '../../settings/sasl.ts';
 import { findPasswordProblem } from '../../settings/types/credentials.ts';
-import { getSystemProperty } from '../effective-values.ts';
+import { getEffectiveValue, getSystemProperty } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
 import {
   areValuesKnown,
   CLIENT_SASL_SETTINGS,
   CLIENT_TLS_SETTINGS,
+  EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
   QUORUM_SASL_SETTINGS,
 } from '../unknown-values.ts';
 
@@ -23,6 +25,7 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
   const { settings, distribution, machine } = input;
   yield* checkQuorumSasl(input);
   yield* checkClientSasl(input);
+  yield* checkSuperUser(input);
   yield* checkJaasConflict(input);
   const version = distribution?.version;
   const isClientAuthRequired =
@@ -114,6 +117,7 @@ function* checkClientSasl(input: ValidationInput): Generator<Finding> {
   if (
     superUser !== undefined &&
     clientAuthMethod !== 'kerberos' &&
+    findOwnJaasFile(input) === undefined &&
     !(clientAuthMethod === 'password' && isSuperUserListed)
   )
     yield createAuthFinding(
@@ -133,6 +137,37 @@ function* checkClientSasl(input: ValidationInput): Generator<Finding> {
       'mandatory Kerberos authentication for clients is not supported with ZK_MEMBERSHIP=dynamic',
       'set ZK_CLIENT_LOGIN=accept or ZK_MEMBERSHIP=static',
     );
+}
+
+/** Reports a super user whose name no client can have (SaslServerCallbackHandler.handleAuthorizeCallback). */
+function* checkSuperUser(input: ValidationInput): Generator<Finding> {
+  const superUser = getEffectiveValue(input, 'superUser');
+  if (superUser === undefined) return;
+  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, ...CLIENT_SASL_SETTINGS)) return;
+  const { subject, value: name } = superUser;
+  const report = (reason: string, remedy: string) =>
+    createFinding('ZK-LOGIN-012', {
+      subject,
+      problem: `no client can be the super user, because ${reason}`,
+      remedy,
+    });
+  const credential = findSaslCredential(input, 'Server');
+  if (credential === 'kerberos') {
+    const removes = (part: string) =>
+      getEffectiveValue(input, `kerberos.remove${part}FromPrincipal`)?.value === 'true';
+    if (!name.includes('@') && !removes('Realm'))
+      yield report(
+        'the name of a Kerberos client includes its realm',
+        'use the full principal, as in ops@EXAMPLE.COM',
+      );
+    if (name.includes('@') && removes('Realm'))
+      yield report('kerberos.removeRealmFromPrincipal is true', 'leave out the @ and the realm');
+    if (name.includes('/') && removes('Host'))
+      yield report('kerberos.removeHostFromPrincipal is true', 'leave out the slash and the host');
+  } else if (credential !== 'sasl' && findOwnJaasFile(input) !== undefined) {
+    if (!listLoginModules(input, 'Server')?.some(({ options }) => options.has(`user_${name}`)))
+      yield report('the server section of the JAAS file does not list it', 'add a user_ option for it there');
+  }
 }
 
 function* checkJaasConflict(input: ValidationInput): Generator<Finding> {

@@ -1,8 +1,16 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { isKeySupportedBy } from '../../../zookeeper/config-keys.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
-import { renderJaasText } from '../../render/jaas.ts';
-import { getJaasPath } from '../../settings/sasl.ts';
+import { listEnforcedSchemes } from '../../access/describe-access.ts';
+import {
+  findOwnJaasFile,
+  getSectionName,
+  JAAS_PROPERTY,
+  listLoginModules,
+  readJaasConfig,
+} from '../../access/jaas-config.ts';
+import type { LoginModule } from '../../access/jaas-syntax.ts';
+import { listListeners } from '../../access/listeners.ts';
 import {
   getEffectiveValue,
   getSystemProperty,
@@ -19,31 +27,6 @@ import {
   JVM_FLAG_SETTINGS,
   QUORUM_SASL_SETTINGS,
 } from '../unknown-values.ts';
-
-/**
- * Reports an enforce.auth.schemes value that still lets unauthenticated clients in. That is the case if
- * enforce.auth.enabled is not true, or if every client satisfies one of the schemes.
- */
-export function* checkEnforcedSchemes(input: ValidationInput): Generator<Finding> {
-  const enforcedSchemes = getEffectiveValue(input, 'enforce.auth.schemes');
-  const schemes = enforcedSchemes?.value.split(',').map((scheme) => scheme.trim()) ?? [];
-  const isEnforced = isKeyEnabled(input, 'enforce.auth.enabled');
-  // The schemes `digest` and `ip` keep nobody out. With `digest`, ZooKeeper accepts any user and password, and compares
-  // them only with ACLs later (DigestAuthenticationProvider). With `ip`, every connection qualifies, because it has an
-  // IP address.
-  const unrestrictedSchemes = schemes.filter((scheme) => scheme === 'digest' || scheme === 'ip');
-  if (enforcedSchemes === undefined || (isEnforced && unrestrictedSchemes.length === 0)) return;
-  if (!isEnforced && !areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, ...CLIENT_SASL_SETTINGS))
-    return;
-  yield createFinding('ZK-LOGIN-006', {
-    subject: enforcedSchemes.subject,
-    problem: isEnforced
-      ? `enforce.auth.schemes includes ${unrestrictedSchemes.join(' and ')}, which every client satisfies`
-      : 'enforce.auth.schemes has no effect, because enforce.auth.enabled is not true',
-    remedy:
-      'set ZK_CLIENT_USERS_FILE to require SASL authentication, or set enforce.auth.enabled=true with the scheme sasl or x509',
-  });
-}
 
 /** The MessageDigest algorithms of the JDK, with their aliases and object identifiers. */
 const DIGEST_ALGORITHMS =
@@ -83,12 +66,7 @@ function mayHaveJar(input: ValidationInput, jarPattern: RegExp): boolean {
   return isClassPathChanged || (input.distribution?.jars.some((jar) => jarPattern.test(jar)) ?? false);
 }
 
-const JAAS_PROPERTY = 'java.security.auth.login.config';
-
-/**
- * Reports JAAS configurations with which SASL authentication fails. A missing JAAS file is not reported here, because
- * ZooKeeper then exits with a clear error.
- */
+/** Reports JAAS configurations with which SASL authentication fails. `findMissingLoginFiles` reports a missing file. */
 export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
   // Skip the check if one of these settings is unknown, because they select the JAAS file and its sections.
   if (
@@ -100,18 +78,16 @@ export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
     )
   )
     return;
-  const jaasFlag = getSystemProperty(input, JAAS_PROPERTY);
-  const jaasText = jaasFlag === undefined ? '' : readJaasFile(input, jaasFlag.value);
-  if (jaasText === undefined) return;
-  const findConfiguredSection = (key: string, defaultName: string) =>
-    findJaasSection(jaasText, getEffectiveValue(input, key)?.value ?? defaultName);
-  const serverSection = findConfiguredSection('sasl.serverconfig', 'Server');
-  if (serverSection === undefined) yield* checkMissingServerSection(input, jaasFlag?.subject);
-  const [kafkaModule] = /\borg\.apache\.kafka\.[\w.]+/.exec(serverSection ?? '') ?? [];
-  if (jaasFlag !== undefined && kafkaModule !== undefined && !mayHaveJar(input, /\/kafka-clients[^/]*$/))
+  const ownFile = findOwnJaasFile(input);
+  yield* checkOwnFileLoads(input);
+  const serverSection = listLoginModules(input, 'Server');
+  if (serverSection === undefined) return;
+  if (serverSection.length === 0) yield* checkMissingServerSection(input, ownFile?.subject);
+  const kafkaModule = serverSection.find(({ className }) => className.startsWith('org.apache.kafka.'));
+  if (ownFile !== undefined && kafkaModule !== undefined && !mayHaveJar(input, /\/kafka-clients[^/]*$/))
     yield createFinding('ZK-LOGIN-007', {
-      subject: jaasFlag.subject,
-      problem: `${jaasFlag.value} uses ${kafkaModule}, which is part of Kafka and not of this image, so ZooKeeper would exit`,
+      subject: ownFile.subject,
+      problem: `${ownFile.path} uses ${kafkaModule.className}, which is part of Kafka and not of this image, so ZooKeeper would exit`,
       remedy:
         'replace that module with org.apache.zookeeper.server.auth.DigestLoginModule, which reads the same user_ options',
     });
@@ -126,7 +102,7 @@ export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
     });
   // Only the QuorumLearner section, which the connecting member uses, needs to be checked. The accepting member has to
   // use the same login module.
-  const learnerSection = findConfiguredSection('quorum.auth.learner.saslLoginContext', 'QuorumLearner');
+  const learnerSection = listLoginModules(input, 'QuorumLearner');
   const usesQuorumDigest = isKeyEnabled(input, 'quorum.auth.enableSasl') && usesDigest(learnerSection);
   if (usesQuorumDigest && hasFeature(version, 'fipsForbidsDigestWhereConnecting'))
     yield createFipsFinding(
@@ -138,37 +114,51 @@ export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
     );
 }
 
-/** Returns the text of the JAAS file at `location`, or undefined if it cannot be read. */
-function readJaasFile(
-  { settings, ensemble, readText }: ValidationInput,
-  location: string,
-): string | undefined {
-  // If zk-entrypoint generates the JAAS file, the file does not exist until validation has passed, so render its text.
-  if (location === getJaasPath(settings)) return renderJaasText(settings, ensemble);
-  // Remove a `file:` prefix, and the leading `=` that tells Java to read no other JAAS file.
-  const file = readText?.(location.replace(/^=/, '').replace(/^file:(?:\/\/)?(?=\/)/, ''));
-  return file?.ok ? file.text : undefined;
+function usesDigest(modules: readonly LoginModule[] = []): boolean {
+  return modules.some(({ className }) => /\bDigestLoginModule$/.test(className));
 }
 
-/**
- * Returns the body of a JAAS section, `Name { module flag key="value"; };`, or undefined if there is no such section.
- */
-function findJaasSection(text: string, name: string): string | undefined {
-  const withoutComments = text.replaceAll(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, '');
-  const sections = withoutComments.matchAll(/(?:"([^"]*)"|([^\s{};"]+))\s*\{([^}]*)/g);
-  return [...sections].find(([, quoted, word]) => (quoted ?? word) === name)?.[3];
-}
-
-function usesDigest(sectionBody: string | undefined): boolean {
-  return /\bDigestLoginModule\b/.test(sectionBody ?? '');
+/** Reports a JAAS file on which ZooKeeper exits (ServerCnxnFactory.configureSaslLogin, QuorumPeer.initialize). */
+function* checkOwnFileLoads(input: ValidationInput): Generator<Finding> {
+  const ownFile = findOwnJaasFile(input);
+  if (ownFile === undefined) return;
+  const { path, subject } = ownFile;
+  const { text, problem: syntaxProblem } = readJaasConfig(input);
+  // Security properties can name further files, or another parser.
+  const isCertain = getSystemProperty(input, 'java.security.properties') === undefined;
+  const report = (isFatal: boolean, problem: string, remedy: string) =>
+    createFinding(isFatal && isCertain ? 'ZK-LOGIN-010' : 'ZK-LOGIN-011', {
+      subject,
+      problem: `the JAAS file ${path} ${problem}`,
+      remedy,
+    });
+  const isInvalid = syntaxProblem !== undefined;
+  const encodingRemedy = 'save it as UTF-8 without a byte order mark';
+  if (text.startsWith('\ufeff'))
+    yield report(
+      isInvalid,
+      'starts with a byte order mark, which Java reads as the name of a section or a part of it',
+      encodingRemedy,
+    );
+  else if (isInvalid && text.includes('\0')) yield report(true, 'is not UTF-8 text', encodingRemedy);
+  else if (isInvalid)
+    yield report(true, `is invalid at ${syntaxProblem}`, 'correct that line or the one before it');
+  if (!isKeyEnabled(input, 'quorum.auth.enableSasl')) return;
+  if (!listListeners(input).some(({ name }) => name === 'quorum')) return;
+  const missingNames = (['QuorumServer', 'QuorumLearner'] as const)
+    .filter((role) => listLoginModules(input, role)?.length === 0)
+    .map((role) => getSectionName(input, role));
+  if (missingNames.length > 0)
+    yield report(
+      true,
+      `has no section ${missingNames.join(' or ')}, which quorum.auth.enableSasl needs`,
+      'add what is missing (the names are case-sensitive)',
+    );
 }
 
 /** Reports client SASL that is offered or required although the JAAS file has no server section. */
 function* checkMissingServerSection(input: ValidationInput, subject = 'JVMFLAGS'): Generator<Finding> {
-  const isSaslTheOnlyScheme = getEffectiveValue(input, 'enforce.auth.schemes')?.value.trim() === 'sasl';
-  const isSaslRequired =
-    isKeyEnabled(input, 'sessionRequireClientSASLAuth') ||
-    (isSaslTheOnlyScheme && isKeyEnabled(input, 'enforce.auth.enabled'));
+  const isSaslRequired = listEnforcedSchemes(input)?.join() === 'sasl';
   const isSaslOffered = listAuthProviders(input).some(({ className }) =>
     /\bSASLAuthenticationProvider$/.test(className),
   );
@@ -177,5 +167,9 @@ function* checkMissingServerSection(input: ValidationInput, subject = 'JVMFLAGS'
     subject,
     problem: `clients ${isSaslRequired ? 'must' : 'may'} authenticate with SASL, but no JAAS file has a server section, so every attempt would fail`,
     remedy: `mount a JAAS file with a Server section (or the section named in sasl.serverconfig), and set JVMFLAGS=-D${JAAS_PROPERTY}=/path/to/jaas.conf`,
+    // Earlier versions overlooked a section that is in the file, but that Java does not see.
+    isNeverStrict: readJaasConfig(input)
+      .text.split(/[\s"{;]/)
+      .includes(getSectionName(input, 'Server')),
   });
 }

@@ -1,4 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
+import { JMX_PROPERTY } from '../../access/listeners.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import { getSourceVariable, type JvmInput, listJvmArguments } from './command-line.ts';
 
@@ -11,8 +12,6 @@ const REQUIRED_PATH_PATTERNS = [
   /^-(?:javaagent|agentpath):(\/[^=]*)/,
   /^-(?:Xloggc|Xlog:[^:]*):(?:file=)?"?(\/[^:"%]*)\//,
 ];
-
-const JMX_PROPERTY = 'com.sun.management.jmxremote';
 
 interface FileAccess {
   /** The path of the `java` executable. */
@@ -40,8 +39,7 @@ export function* findMissingFlagFiles(input: JvmInput, fileAccess: FileAccess): 
   const passwordFile = needsJmxPassword
     ? getSystemProperty(input, `${JMX_PROPERTY}.password.file`)
     : undefined;
-  const jaasFile = getSystemProperty(input, 'java.security.auth.login.config');
-  for (const pathFlag of [...flagPaths, jmxConfigFile, passwordFile, jaasFile])
+  for (const pathFlag of [...flagPaths, jmxConfigFile, passwordFile])
     if (
       pathFlag?.value.startsWith('/') &&
       pathFlag.subject !== 'JMXPORT' &&

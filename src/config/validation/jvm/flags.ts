@@ -5,11 +5,12 @@ import {
   isZooCfgOnlyKey,
   suggestFixForIneffectiveKey,
 } from '../../../zookeeper/config-keys.ts';
+import { parseDebuggerFlag } from '../../access/listeners.ts';
 import { RENDERED_FILE_HEADER } from '../../render/properties.ts';
 import { isLoopback } from '../../settings/types/hosts.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
-import { areValuesKnown, JVM_FLAG_SETTINGS } from '../unknown-values.ts';
+import { areValuesKnown } from '../unknown-values.ts';
 import { formatJvmArgument, getSourceVariable, listJvmArguments } from './command-line.ts';
 
 /** Matches the Java options that take their value from the next argument (java.c, IsWhiteSpaceOption). */
@@ -89,37 +90,12 @@ export function* checkLauncherArguments(input: ValidationInput): Generator<Findi
       );
 }
 
-const JMX_PROPERTY = 'com.sun.management.jmxremote';
-
-/** Reports unauthenticated JMX and debugger ports, through which anyone can run code in the server. */
-export function* checkRemoteAccess(input: ValidationInput): Generator<Finding> {
-  const getJmxProperty = (name: string) =>
-    getSystemProperty(input, `${JMX_PROPERTY}.${name}`)?.value.toLowerCase();
-  const jmxPort = getSystemProperty(input, `${JMX_PROPERTY}.port`);
-  const requiresCertificate =
-    getJmxProperty('ssl.need.client.auth') === 'true' && getJmxProperty('ssl') !== 'false';
-  const isUnprotected =
-    getJmxProperty('authenticate') === 'false' &&
-    !requiresCertificate &&
-    !isLoopback(getJmxProperty('host') ?? '');
-  if (
-    jmxPort &&
-    isUnprotected &&
-    areValuesKnown(input, ...JVM_FLAG_SETTINGS, 'jmxAuth', 'jmxSsl', 'jmxDisable')
-  )
-    yield createFinding('ZK-JVM-007', {
-      subject: jmxPort.subject,
-      problem: `remote JMX listens on port ${jmxPort.value} without a password, so anyone who can reach it can run code in the server`,
-      remedy: `set JMXAUTH=true and -D${JMX_PROPERTY}.password.file=/path, or bind JMX to loopback with -D${JMX_PROPERTY}.host=127.0.0.1`,
-    });
+/** Reports a debugger port through which anyone can run code in the server, or that keeps it from starting. */
+export function* checkDebugger(input: ValidationInput): Generator<Finding> {
   for (const argument of listJvmArguments(input)) {
-    const [, debuggerOptions] = /^-(?:agentlib:jdwp=|Xrunjdwp:)(.*)$/.exec(argument.argument) ?? [];
-    if (debuggerOptions === undefined || !/(^|,)server=y/.test(debuggerOptions)) continue;
-    // If the address has no host, the debugger listens on loopback. Before Java 9, it listens on all addresses instead
-    // (JDWP, "Connection and Invocation Details").
-    const defaultHost = (input.jvm.java ?? 9) < 9 ? '*' : 'localhost';
-    const [, host = defaultHost] = /(?:^|,)address=(?:([^,]*):)?\d+/.exec(debuggerOptions) ?? [];
-    const waitsForDebugger = !/(^|,)suspend=n/.test(debuggerOptions);
+    const options = parseDebuggerFlag(argument.argument, input.jvm.java);
+    if (options === undefined) continue;
+    const { host, waitsForDebugger } = options;
     if (isLoopback(host) && !waitsForDebugger) continue;
     yield createFinding('ZK-JVM-007', {
       subject: getSourceVariable(argument),

@@ -1,5 +1,7 @@
 import { type CommittedConfiguration, includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal, type Member } from '../../../config/ensemble/member.ts';
+import { createFinding, type Finding } from '../../../findings/finding.ts';
+import type { FindingStore } from '../../../findings/store.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
 import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
 import type { ReconfigResult } from '../../../quorum/io/reconfig-client.ts';
@@ -30,11 +32,26 @@ const DEFERRED_JOIN_RESULT: ReconfigResult = {
 };
 
 /** Adds this member to the committed configuration if it is missing, and records the membership in the state file. */
-export async function joinEnsemble(context: MemberContext): Promise<void> {
+export async function joinEnsemble(context: MemberContext, findingStore: FindingStore): Promise<void> {
   const { state, stateFile, membership } = context;
   const { settings, ensemble } = state.member.config;
   const self = { ...ensemble.self, role: ensemble.targetRole ?? ensemble.self.role };
-  const result = await reconfigUntilMember(context, self);
+  let findings: Finding[] = [];
+  const result = await reconfigUntilMember(context, self, (rejection) => {
+    const { committed } = state.member;
+    if (committed === undefined || planPromotion(committed, self) === undefined) {
+      context.log.write('warn', `this member cannot confirm its membership: its server ${rejection}`);
+      return;
+    }
+    const finding = createFinding('ZK-LOGIN-014', {
+      subject: 'ZK_MEMBERSHIP',
+      problem: `this member cannot join yet: its server ${rejection}`,
+      remedy: 'correct what zk-entrypoint check reports in this member, or scale down again',
+    });
+    findingStore.replace(findings, [finding]);
+    findings = [finding];
+  });
+  findingStore.replace(findings, []);
   if (result === undefined) return;
   await membership.refresh();
   membership.markAsMember();
@@ -52,6 +69,7 @@ export async function joinEnsemble(context: MemberContext): Promise<void> {
 async function reconfigUntilMember(
   context: MemberContext,
   self: Member,
+  reportRejection: (rejection: string) => void,
 ): Promise<'member' | 'removed' | undefined> {
   const { log, signal } = context;
   let lastProblem = '';
@@ -81,7 +99,7 @@ async function reconfigUntilMember(
     const isTransient = result.isRetryable;
     if (!isTransient && result.message !== lastProblem) {
       lastProblem = result.message;
-      log.write('warn', `this member cannot join yet: its server ${lastProblem}`);
+      reportRejection(lastProblem);
     }
     await sleepUnlessAborted(isTransient ? retryDelayMs * (1 + Math.random()) : MAX_RETRY_DELAY_MS, signal);
     retryDelayMs = Math.min(2 * retryDelayMs, MAX_RETRY_DELAY_MS);

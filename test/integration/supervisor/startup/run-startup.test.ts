@@ -75,6 +75,7 @@ async function beginStartup(overrides: Variables = {}) {
         return [];
       },
       publishMember: () => void steps.push('publish member'),
+      publishAccess: () => {},
       releaseClientPort: async () => void steps.push(`write files after ${readdirSync(join(root, 'data'))}`),
     },
     tasks: { startFindingRechecks: () => undefined, startTlsReload: () => undefined },

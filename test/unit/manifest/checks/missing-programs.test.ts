@@ -7,6 +7,7 @@ function checkCommand(script: string, image = 'zk-entrypoint:3.9'): string {
     title: 'zk',
     pods: [],
     findings: [],
+    access: [],
     container,
     imageProfile: undefined,
   });

@@ -56,7 +56,7 @@ describe('SASL between the members', () => {
     section('QuorumServer', module) + section('QuorumLearner', module);
   it.each<[string, string, string | undefined, string]>([
     ['3.9.6', enabled, undefined, ''],
-    ['3.9.6', enabled, section('Server', KERBEROS), ''],
+    ['3.9.6', enabled, section('Server', KERBEROS), 'ZK-LOGIN-010'],
     ['3.9.6', enabled, quorumSections(KERBEROS), ''],
     [
       '3.9.6',
@@ -79,7 +79,7 @@ describe('finding the server’s section in the JAAS file', () => {
   it.each([
     'Zoo { m.B REQUIRED; };',
     '"Zoo" { m.B optional x="//" y=z; m.C sufficient; };',
-    'A { m.B required\n  principal="zk/_HOST@EXAMPLE.COM"; }; Zoo{ };',
+    'A { m.B required\n  principal="zk/_HOST@EXAMPLE.COM"; }; Zoo{m.B required;};',
   ])(
     'the section is found regardless of quoting, spacing and other sections in the file (file: %j)',
     async (jaas) => {
@@ -88,13 +88,16 @@ describe('finding the server’s section in the JAAS file', () => {
     },
   );
 
-  it.each(['// Zoo { m.B required; };', '/* all of it\nZoo { */', 'MyZoo { m.B required; };', ''])(
-    'a section that is missing or commented out causes a warning (file: %j)',
-    async (jaas) => {
-      const expected = ['warning ZK-CONFIG-014 JVMFLAGS'];
-      expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS: FLAG }, jaas)).toEqual(expected);
-    },
-  );
+  it.each([
+    '// Zoo { m.B required; };',
+    '/* all of it\nZoo { */',
+    'MyZoo { m.B required; };',
+    'Zoo { };',
+    '',
+  ])('a section that is missing or commented out causes a warning (file: %j)', async (jaas) => {
+    const expected = ['warning ZK-CONFIG-014 JVMFLAGS'];
+    expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS: FLAG }, jaas)).toEqual(expected);
+  });
 
   it.each(['=/', '==/', '=file:/', '=file:///'])(
     'the JAAS file is found whether -Djava.security.auth.login.config gives a path or a file: URL (prefix: %s)',
@@ -103,7 +106,7 @@ describe('finding the server’s section in the JAAS file', () => {
       expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS }, '')).toEqual([
         'warning ZK-CONFIG-014 JVMFLAGS',
       ]);
-      expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS }, 'Zoo { };')).toEqual([]);
+      expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS }, 'Zoo { m.B required; };')).toEqual([]);
     },
   );
 });

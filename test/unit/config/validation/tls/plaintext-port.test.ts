@@ -42,28 +42,29 @@ describe('the plaintext client port', () => {
   );
 
   it.each<Variables>([
+    { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: `${SECURE}\nssl.clientAuth=want` },
+    { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: `${SECURE}\nssl.clientAuth=none` },
+  ])(
+    'the plaintext port listens on all addresses, without a warning, if TLS requires no certificate either (variables: %j)',
+    async (variables) => {
+      expect(await prepareListeners(variables)).toEqual(['all addresses']);
+    },
+  );
+
+  // These configurations enable TLS but also open the plaintext port 2181. Existing clients may depend
+  // on that port, so zk-entrypoint keeps it open and only warns.
+  it.each<Variables>([
+    { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_TLS_CLIENT_ENABLE: 'true' },
+    { ZOO_CFG_EXTRA: SECURE, ZOO_MY_ID: '1' },
     { ZOOKEEPER_SECURE_CLIENT_PORT: '2281', ZOOKEEPER_CLIENT_PORT: '2181' },
     { ZOOKEEPER_SECURE_CLIENT_PORT: '2281', ZK_CLIENT_TLS: 'both' },
     { ZOO_MY_ID: '3', ZOO_SERVERS: `${SERVERS};2181`, ZOO_CFG_EXTRA: SECURE },
     { ZK_REPLICAS: '3', ZOO_SERVERS: `${SERVERS};2181`, ZOO_CFG_EXTRA: SECURE },
     { 'zoo.cfg': `${SECURE}\nclientPort=2181` },
     { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: SECURE, ZK_CLIENT_TLS: 'both' },
-    { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: `${SECURE}\nssl.clientAuth=none` },
-  ])(
-    'the plaintext port listens on all addresses, without a warning, if the configuration deliberately allows plaintext clients (variables: %j)',
-    async (variables) => {
-      expect(await prepareListeners(variables)).toEqual(['all addresses']);
-    },
-  );
-
-  // These configurations enable TLS but also open the plaintext port 2181 by default. Existing clients may depend
-  // on that port, so zk-entrypoint keeps it open and only warns.
-  it.each<Variables>([
-    { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_TLS_CLIENT_ENABLE: 'true' },
-    { ZOO_CFG_EXTRA: SECURE, ZOO_MY_ID: '1' },
     { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: SECURE },
   ])(
-    'a warning is given if clients could bypass certificate authentication by using the default plaintext port (variables: %j)',
+    'a warning is given if clients could bypass certificate authentication by using the plaintext port (variables: %j)',
     async (variables) => {
       expect(await prepareListeners(variables)).toEqual(['all addresses', 'ZK-TLS-021']);
     },
