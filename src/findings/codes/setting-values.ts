@@ -42,7 +42,7 @@ const riskyValueWarnings = {
     remedy: 'remove skipACL; to repair an ACL, set ZK_SUPER_USER instead',
   },
   'ZK-PURGE-001': {
-    riskyValues: { ZK_PURGE_INTERVAL: isBelow(1) },
+    riskyValues: { ZK_PURGE_INTERVAL: (value) => Number(value) === 0 },
     consequence: 'snapshots and transaction logs are kept until the volume is full',
     remedy: 'set it to a number of hours, for example 24',
   },

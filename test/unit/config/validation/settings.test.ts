@@ -63,6 +63,10 @@ describe('validating the settings', () => {
     expect(await listFindings(variables)).toEqual([]);
   });
 
+  it('a purge interval of less than an hour is not mistaken for no purging', async () => {
+    expect(await listFindings({ ZK_STRICT: 'true', ZK_PURGE_INTERVAL: '30m' })).toEqual([]);
+  });
+
   it('ZK_STRICT=true turns warnings about the settings into errors', async () => {
     expect(await listFindings({ ZK_STRICT: 'true', ZK_PURGE_INTERVAL: '0', ZK_TYPO: '1' })).toEqual([
       'error ZK-SETTING-004 ZK_TYPO',
