@@ -51,7 +51,7 @@ export function formatMemberFlags(platform: Platform | undefined, names: readonl
 /** Returns the commands that make `zk-entrypoint` available on a Linux host that has only the image of a Compose service. */
 export function listCopyCommands(service: string): string[] {
   return [
-    `docker compose cp ${service}:/usr/local/. zk-tools`,
+    `docker compose cp ${service}:/usr/local zk-tools`,
     'alias zk-entrypoint="zk-tools/bin/node -- zk-tools/lib/zk-entrypoint/bin/zk-entrypoint"',
   ];
 }
