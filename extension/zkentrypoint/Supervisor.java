@@ -23,6 +23,7 @@ final class Supervisor {
   private static final boolean WINS_TIES = Boolean.getBoolean("zkentrypoint.winsTies");
   private static final long ELECTION_TIMEOUT_MS = 4_500;
   private static final long TIE_TIMEOUT_MS = 500;
+  private static final long FALLBACK_REPEAT_MS = 60_000;
   private static final BlockingQueue<String> ANSWERS = new LinkedBlockingQueue<>();
 
   /** Numbers the questions. Guarded by the monitor of this class. */
@@ -61,9 +62,14 @@ final class Supervisor {
   static synchronized void confirmFallback(long snapshotZxid) {
     if (!IS_LISTENING) return;
     questionCount++;
-    print(questionCount, "fallback " + Long.toUnsignedString(snapshotZxid));
     try {
-      if ("yes".equals(awaitAnswer(questionCount, Integer.MAX_VALUE))) return;
+      String answer = null;
+      // The supervisor can miss a question in a backed-up pipe. If it has died, repeating the question fails.
+      while (answer == null && !System.err.checkError()) {
+        print(questionCount, "fallback " + Long.toUnsignedString(snapshotZxid));
+        answer = awaitAnswer(questionCount, FALLBACK_REPEAT_MS);
+      }
+      if ("yes".equals(answer)) return;
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     }

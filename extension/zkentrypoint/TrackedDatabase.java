@@ -52,6 +52,8 @@ final class TrackedDatabase extends BoundedDatabase {
   private volatile LoggedTransactions logged = new LoggedTransactions();
   /** The CommitProcessor sets it, and the QuorumPeer clears it before an election. */
   private volatile Thread commitThread;
+  /** The last snapshot that this server had loaded or written when it began to reload its data. */
+  private volatile long lastSnapshotZxid = -1;
   /**
    * Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. A sync takes it
    * while it holds logLock, so its holder must not wait for that.
@@ -104,6 +106,8 @@ final class TrackedDatabase extends BoundedDatabase {
 
   /** ZooKeeper silently loads an older snapshot if it cannot read the newest (FileSnap.deserialize). */
   private long loadAndConfirmFallback() throws IOException {
+    rememberLastSnapshot();
+    // This skips a file that is truncated or gone. At startup, the supervisor has checked for those.
     File newest = snapLog.findMostRecentSnapshot();
     long newestZxid = newest == null ? -1 : Util.getZxidFromName(newest.getName(), "snapshot");
     try {
@@ -111,8 +115,15 @@ final class TrackedDatabase extends BoundedDatabase {
     } finally {
       // A gap can also make the replay fail, with an error that does not name the snapshot.
       SnapshotInfo loaded = snapLog.getLastSnapshotInfo();
-      if (loaded != null && loaded.zxid < newestZxid) Supervisor.confirmFallback(loaded.zxid);
+      if (loaded != null && loaded.zxid < Math.max(newestZxid, lastSnapshotZxid)) {
+        Supervisor.confirmFallback(loaded.zxid);
+      }
     }
+  }
+
+  private void rememberLastSnapshot() {
+    SnapshotInfo last = snapLog.getLastSnapshotInfo();
+    if (last != null) lastSnapshotZxid = last.zxid;
   }
 
   private long measureLogsAfter(long zxid) {
@@ -129,6 +140,8 @@ final class TrackedDatabase extends BoundedDatabase {
     if (!Supervisor.allowsTruncation(zxid, peer)) {
       throw new IOException("The leader lacks committed transactions of this server");
     }
+    // FileTxnSnapLog.truncateLog forgets it.
+    rememberLastSnapshot();
     return super.truncateLog(zxid);
   }
 

@@ -129,8 +129,10 @@ async function diagnoseIfUnexplained(
 }
 
 /** Finds out how far the volume has reached. If that fails, the state file keeps the record of the running server. */
-async function measureReach({ reachRecorder, lifecycle }: ExitContext): Promise<Reach> {
+async function measureReach({ reachRecorder, lifecycle, fatalErrorMonitor }: ExitContext): Promise<Reach> {
   if (reachRecorder === undefined || lifecycle.jvm?.pid === undefined) return NO_REACH;
+  // A record of files that may have a gap would vouch for them at the next start.
+  if (fatalErrorMonitor?.isFallbackUnconfirmed) return NO_REACH;
   return reachRecorder.measureAfterExit().catch(() => NO_REACH);
 }
 

@@ -9,6 +9,7 @@ import { findNewestCompleteSnapshot } from '../../storage/io/read-data-files.ts'
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { explainIntactSnapshot } from '../../storage/load-errors.ts';
 import { type Reach, readReach } from '../../storage/reach.ts';
+import type { ChainGap } from '../../storage/recovery-chain.ts';
 import {
   createDamagedSnapshotFinding,
   createGapFinding,
@@ -28,9 +29,11 @@ export async function checkFallback(
   const skipped = findNewestCompleteSnapshot(listing.data)?.file;
   const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
   const reach = includeUnrecordedSync(readReach(volume.stateData), listing, skipped);
-  const gap = findStartupGap(listing, { zxid: loadedZxid }, isSole, reach);
+  const recordedGap = findStartupGap(listing, { zxid: loadedZxid }, isSole, reach);
+  if (skipped === undefined || skipped.zxid <= loadedZxid)
+    return recordedGap && createGapFinding(listing, recordedGap);
+  const gap = recordedGap ?? findUnrecordedGap(listing, loadedZxid, isSole, reach);
   if (gap === undefined) return undefined;
-  if (skipped === undefined || skipped.zxid <= loadedZxid) return createGapFinding(listing, gap);
   const summary = await summarizeSnapshot(listing.data, skipped);
   return summary === undefined
     ? createDamagedSnapshotFinding(listing, skipped, gap)
@@ -72,4 +75,27 @@ function includeUnrecordedSync(
     ({ zxid }) => zxid > recordedZxid && zxid <= (newest?.zxid ?? 0n) && zxid < (log.logs[0]?.zxid ?? 0n),
   );
   return isOutdated ? { ...reach, syncedAfter: reach.syncedAfter ?? recordedZxid } : reach;
+}
+
+/**
+ * A fallback can go back to before the record began, as on a migrated volume. A gap that the files show before the newest log
+ * therefore counts, unless the record confirms that an epoch has ended there.
+ */
+function findUnrecordedGap(
+  { data, log }: VolumeListing,
+  loadedZxid: bigint,
+  isSole: boolean,
+  reach: Reach,
+): ChainGap | undefined {
+  const snapshots = data.snapshots.filter(({ zxid }) => zxid < (log.logs[0]?.zxid ?? 0n));
+  const withoutRecord = { ...reach, zxids: [], end: undefined };
+  const gap = findStartupGap(
+    { data: { ...data, snapshots }, log },
+    { zxid: loadedZxid },
+    isSole,
+    withoutRecord,
+  );
+  // The record also lists the loaded snapshot, which says nothing about the end of its epoch.
+  const epochEnds = reach.zxids.slice(0, -1).filter((zxid) => zxid > loadedZxid);
+  return gap === undefined || epochEnds.includes(gap.after) ? undefined : gap;
 }

@@ -44,6 +44,7 @@ export class FatalErrorMonitor {
   #loadFailure: Finding | undefined;
   #syncFailures: SyncFailures | undefined;
   #isOnHold = false;
+  #isFallbackUnconfirmed = false;
   #errorLog: ErrorLog | undefined;
 
   constructor(
@@ -74,9 +75,15 @@ export class FatalErrorMonitor {
     return this.#loadFailure;
   }
 
+  /** True if the server has fallen back to an older snapshot, and that was refused or is still being checked. */
+  get isFallbackUnconfirmed(): boolean {
+    return this.#isFallbackUnconfirmed;
+  }
+
   /** Answers the Java extension (see `FallbackHandler`). The server exits after a no. */
   async mayFallBack(loadedZxid: bigint | undefined): Promise<boolean> {
     const { log, state } = this.#context;
+    this.#isFallbackUnconfirmed = true;
     try {
       // ZooKeeper also reloads its data after a failed or truncating sync, when the files are no longer those of the start.
       const current = { member: state.member, volume: readVolumeState(state.member) };
@@ -84,6 +91,7 @@ export class FatalErrorMonitor {
         ? predictFallback(current)
         : checkFallback(current, loadedZxid));
       this.#loadFailure ??= finding;
+      this.#isFallbackUnconfirmed = finding !== undefined;
       return finding === undefined;
     } catch (error) {
       log.write('error', `cannot check whether ZooKeeper has loaded all its data: ${getErrorMessage(error)}`);

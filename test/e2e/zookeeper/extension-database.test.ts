@@ -29,6 +29,13 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
     expect(await run('multiWithCreate2')).toBe('3 3');
   });
 
+  it('asks the supervisor if a reload falls back because the newest snapshot is gone', async () => {
+    const args = ['reloadWithoutSnapshot', 'extended', createTempDirectory()];
+    expect(await runProgram(args, ['-Dzkentrypoint.asksSupervisor=true'])).toEqual([
+      'zk-entrypoint question 3: fallback 0',
+    ]);
+  });
+
   it('uses a snapshot if reading the log throws', async () => {
     expect(await run('unreadableLog')).toBe('SNAP false');
   });

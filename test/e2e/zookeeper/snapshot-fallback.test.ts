@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
+import { STATE_FILE_NAME } from '../../../src/storage/state-file.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { listMemberSnapshots, read, stop, write } from '../../support/local-ensemble/member-actions.ts';
@@ -99,6 +100,16 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('damaged
       for (const path of [synced, ...own]) flipBit(path);
       second.start();
       await waitForMemberLog(second, /starting ZooKeeper[\s\S]*starting ZooKeeper/);
+
+      // As on a migrated volume, there is no record. One made from these files would vouch for them at the next start.
+      const stateFile = `${third.directory}/data/${STATE_FILE_NAME}`;
+      const readState = () => JSON.parse(readFileSync(stateFile, 'utf8'));
+      const recorded = readFileSync(stateFile);
+      writeFileSync(stateFile, JSON.stringify({ ...readState(), reached: undefined }));
+      third.start();
+      expect((await third.waitForExit()).status).toBe(78);
+      expect(readState().reached?.zxids ?? []).toEqual([]);
+      writeFileSync(stateFile, recorded);
 
       for (const env of [{}, { ZK_EXTENSION: 'false' }, ...listBrokenInstallations()]) {
         const logOffset = third.readLog().length;

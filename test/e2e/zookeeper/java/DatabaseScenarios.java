@@ -1,8 +1,10 @@
 package zkentrypoint;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -178,6 +180,20 @@ public final class DatabaseScenarios {
     database.clear();
     database.loadDataBase();
     return appliedCount + " " + (database.getNodeCount() - emptyCount);
+  }
+
+  /** A TRUNC sync reloads the data, first with all files and then without the newest snapshot. Returns the questions about it. */
+  String reloadWithoutSnapshot() throws Exception {
+    ByteArrayOutputStream questions = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(questions));
+    System.setIn(new ByteArrayInputStream("1 yes\n2 yes\n3 yes\n".getBytes()));
+    Supervisor.listen(null);
+    apply(create("/a", 0));
+    files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
+    database.truncateLog(apply(create("/b", 0)));
+    files.findMostRecentSnapshot().delete();
+    database.truncateLog(zxid);
+    return String.join(" ", questions.toString().lines().filter(line -> line.contains("fallback")).toArray(String[]::new));
   }
 
   /** Returns a zxid that is no longer in the commit log. */

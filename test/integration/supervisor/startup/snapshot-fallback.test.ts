@@ -97,3 +97,26 @@ it.each([
   });
   expect((await predictFallback(observation))?.code).toBe(code);
 });
+
+const TORN_LOG = { 'log.100000001': WHOLE_LOG.subarray(0, -9) };
+
+it.each<[string, Files, string[], string | undefined]>([
+  ['does not excuse a torn log from before it', TORN_LOG, ['200000003'], 'ZK-VOLUME-005'],
+  ['does not excuse a torn log from after it', TORN_LOG, ['100000003'], 'ZK-VOLUME-005'],
+  [
+    'does not excuse a truncated snapshot from before it',
+    { [SYNCED]: INTACT.subarray(0, 99) },
+    ['200000003'],
+    'ZK-VOLUME-005',
+  ],
+  [
+    'excuses a log that a full disk has torn while it was kept',
+    TORN_LOG,
+    ['100000008', '200000003'],
+    undefined,
+  ],
+])('the record %s', async (_case, files, zxids, code) => {
+  expect(
+    (await checkFallback(await observe({ ...AFTER_SYNC, ...files, [OWN]: DAMAGED }, zxids), 0n))?.code,
+  ).toBe(code);
+});
