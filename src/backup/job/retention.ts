@@ -76,20 +76,25 @@ export const DAYS_KEPT_AFTER_RESTORE = 30;
 
 /**
  * Lists the archives that a recent restore has superseded. They are needed if that restore was the wrong one. Only the
- * first restore after an archive counts, so that repeated restores cannot fill the storage.
+ * first restore after an archive counts, so that repeated restores cannot fill the storage. The first archive after a
+ * restore is included, because it shows when that was.
  */
 export function listKeptAfterRestore(line: readonly StoredArchive[], next: Manifest): string[] {
   const cutoffMs = Date.parse(next.takenAt) - DAYS_KEPT_AFTER_RESTORE * 86_400_000;
-  const names: string[] = [];
-  let successor = next;
+  const names = new Set<string>();
+  let successor: { readonly name?: string; readonly manifest: Manifest } = { manifest: next };
   let isRecent = false;
-  for (const { name, manifest } of line.toReversed()) {
-    if (successor.history?.origin === 'restore' && isRestoredSince(manifest, successor))
-      isRecent = Date.parse(successor.history.since) > cutoffMs;
-    if (isRecent) names.push(name);
-    if (manifest.history !== undefined) successor = manifest;
+  for (const archive of line.toReversed()) {
+    if (isRestoredSince(archive.manifest, successor.manifest)) {
+      // A member may not know its history, as just after a sync or a rollback.
+      const { history, takenAt } = successor.manifest;
+      isRecent = Date.parse(history?.origin === 'restore' ? history.since : takenAt) > cutoffMs;
+      if (isRecent && successor.name !== undefined) names.add(successor.name);
+    }
+    if (isRecent) names.add(archive.name);
+    successor = archive;
   }
-  return names;
+  return [...names];
 }
 
 /** Lists the files to delete once the archive `next` continues `line`. It counts as one of `keep`. */
@@ -105,9 +110,6 @@ export function listExpired(
   const expiredStubs = dropNewest([...stubs, ...toNames(line)].toSorted()).filter((name) =>
     stubs.includes(name),
   );
-  // A member that has just synced may not know its history yet, and so not when the restore was.
-  const previous = line.at(-1)?.manifest;
-  if (previous !== undefined && next.history === undefined && isRestoredSince(previous, next)) return [];
   const keptNames = new Set(listKeptAfterRestore(line, next));
   return [...expiredStubs, ...dropNewest(toNames(line)).filter((name) => !keptNames.has(name))];
 }

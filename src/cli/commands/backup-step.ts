@@ -112,7 +112,7 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
   const keptCount = listKeptAfterRestore(verdict.line, archive.manifest).length;
   if (keptCount > 0)
     printToStderr(
-      `keeping ${pluralize(keptCount, 'archive')} from before a restore for at least ${DAYS_KEPT_AFTER_RESTORE} days after it`,
+      `keeping ${pluralize(keptCount, 'archive')} because of a restore in the last ${DAYS_KEPT_AFTER_RESTORE} days`,
     );
   const partials = verdict.isConfirmed ? listOwnUploads(catalog, archive.manifest) : [];
   return [

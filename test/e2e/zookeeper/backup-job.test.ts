@@ -53,19 +53,25 @@ it.runIf(takesSnapshotAtStart())(
       `the ensemble serves the data of ${archiveName(1)}`,
     );
     expect(await read(member, '/real')).toBe('data');
-    expect(await job.backUp(2, { KEEP: '1' })).toMatchObject({ exitCode: 0, files: [archiveName(2)] });
+    expect(await job.backUp(2, { KEEP: '1' })).toMatchObject({
+      exitCode: 0,
+      files: [archiveName(1), archiveName(2)],
+    });
 
     await loseVolume();
     await waitForServingMembers(member);
     await write(member, '/new', '');
     const refused = await job.backUp(3, { KEEP: '1' });
-    expect(refused).toMatchObject({ exitCode: 1, files: [archiveName(2)] });
+    expect(refused).toMatchObject({ exitCode: 1, files: [archiveName(1), archiveName(2)] });
     expect(await readBackupTime(ensemble)).toBeNaN();
     expect(await job.runPrintedCommand(`${refused.output}0`)).toMatchObject({ exitCode: 78 });
     expect(await job.runPrintedCommand(refused.output)).toMatchObject({ exitCode: 0 });
     for (const day of [4, 5]) {
       const { exitCode, files } = await job.backUp(day, { KEEP: '1' });
-      expect([exitCode, listArchives(files)]).toEqual([0, [archiveName(2), archiveName(day)]]);
+      expect([exitCode, listArchives(files)]).toEqual([
+        0,
+        [archiveName(1), archiveName(2), archiveName(day)],
+      ]);
     }
   },
 );

@@ -56,6 +56,6 @@ it('crashing members are restored on their own volumes as the manual says, besid
   expect(await namespace.exec('zk-2', 'find', ...corruptFiles)).toContain('snapshot.');
 
   const log = await runBackupJob(namespace);
-  expect(log).toContain('keeping 1 archive from before a restore');
+  expect(log).toContain('keeping 1 archive because of a restore');
   expect(log).not.toContain('deleted');
 }, 2_400_000);

@@ -151,14 +151,21 @@ describe('retention', () => {
     listExpired(catalog, traceCurrentArchives(catalog, inNamespace('shop')).line, keep, next);
 
   /** Takes a backup every day, and returns the days whose archives are left. `keep` may depend on the day. */
-  function backUpDaily(days: number, restoreDays: readonly number[], keep = (_day: number) => 3): number[] {
+  function backUpDaily(
+    days: number,
+    restoreDays: readonly number[],
+    keep = (_day: number) => 3,
+    knowsHistory = (_day: number) => true,
+  ): number[] {
     const files: Record<string, Manifest> = {};
     for (let day = 1; day <= days; day += 1) {
       const restoreDay = restoreDays.findLast((it) => it <= day) ?? 0;
       const epoch = (1 + 500_000 * restoreDay).toString(16);
       const origin = restoreDay === 0 ? 'empty' : 'restore';
       const next = backup(day, `${epoch}${String(day).padStart(8, '0')}`, {
-        history: { id: epoch.padStart(16, '0'), origin, since: time(restoreDay) },
+        ...(knowsHistory(day) && {
+          history: { id: epoch.padStart(16, '0'), origin, since: time(restoreDay) },
+        }),
       });
       for (const expired of expire(catalogOf(files), keep(day), next)) delete files[expired];
       files[`zk-${time(day).slice(0, 10)}T000000Z.tar`] = next;
@@ -168,24 +175,25 @@ describe('retention', () => {
 
   it.each([
     ['survive the first backup', 6, [6], [3, 4, 5, 6]],
-    ['stay for 30 days, while later ones expire', 35, [6], [3, 4, 5, 33, 34, 35]],
+    ['stay for 30 days, while later ones expire', 35, [6], [3, 4, 5, 6, 33, 34, 35]],
     ['then expire', 36, [6], [34, 35, 36]],
-    ['survive a second restore', 20, [6, 10], [3, 4, 5, 7, 8, 9, 18, 19, 20]],
-    ['get no more time from a second restore', 36, [6, 10], [7, 8, 9, 34, 35, 36]],
+    ['survive a second restore', 20, [6, 10], [3, 4, 5, 6, 7, 8, 9, 10, 18, 19, 20]],
+    ['get no more time from a second restore', 36, [6, 10], [6, 7, 8, 9, 10, 34, 35, 36]],
   ])('the archives from before a restore %s', (_, days, restoreDays, keptDays) => {
     expect(backUpDaily(days, restoreDays)).toEqual(keptDays);
   });
 
   it('they all survive if the new ensemble keeps fewer archives', () => {
-    expect(backUpDaily(9, [6], (day) => (day < 6 ? 30 : 1))).toEqual([1, 2, 3, 4, 5, 9]);
+    expect(backUpDaily(9, [6], (day) => (day < 6 ? 30 : 1))).toEqual([1, 2, 3, 4, 5, 6, 9]);
   });
 
-  it('they survive a backup of a member that does not know its restored history yet', () => {
-    const before = { [name(1)]: backup(1, '100000005', history('empty', 1)) };
-    const unaware = backup(3, '7a33100000001');
-    expect(expire(catalogOf(before), 1, unaware)).toEqual([]);
-    const aware = backup(4, '7a33100000002', history('restore', 2));
-    expect(expire(catalogOf({ ...before, [name(3)]: unaware }), 1, aware)).toEqual([name(3)]);
+  it.each<[string, (day: number) => boolean]>([
+    ['never know their history', () => false],
+    ['learn it late', (day) => day > 8],
+    ['forget it in a rollback', (day) => day < 8],
+  ])('they stay for 30 days if the members %s', (_, knowsHistory) => {
+    expect(backUpDaily(35, [6], () => 1, knowsHistory)).toEqual([5, 6, 35]);
+    expect(backUpDaily(36, [6], () => 1, knowsHistory)).toEqual([36]);
   });
 
   it('the storage stays bounded even with a restore every day', () => {
