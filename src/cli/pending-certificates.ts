@@ -5,9 +5,8 @@ import { TLS_STEPS_PAGE } from '../config/security-rollout.ts';
 import { getClientTlsMode, getQuorumTlsMode, getTlsStores } from '../config/settings/tls.ts';
 import { createFinding } from '../findings/finding.ts';
 import type { FindingStore } from '../findings/store.ts';
-import { discoverPeersByDns } from '../quorum/io/query-peers.ts';
-
-const DISCOVERY_TIMEOUT_MS = 5_000;
+import { errorCode } from '../platform/errors.ts';
+import { lookUpAddresses } from '../platform/network/hostname.ts';
 
 /**
  * For `check --before-rollout`: judges the certificates that cert-manager can issue only after the upgrade. The chart names
@@ -18,9 +17,7 @@ export async function checkPendingCertificates(
   { settings, ensemble }: ResolvedConfig,
   findingStore: FindingStore,
   issuedSides: string = process.env['UPGRADE_ISSUES_CERTIFICATES'] ?? '',
-  isRunning: () => Promise<boolean> = async () =>
-    (await discoverPeersByDns(ensemble.self, settings, DISCOVERY_TIMEOUT_MS, DISCOVERY_TIMEOUT_MS)).length >
-    0,
+  lookUp: typeof lookUpAddresses = lookUpAddresses,
 ): Promise<void> {
   const pending = getTlsStores(settings).filter(
     ({ side, directory }) => issuedSides.split(',').includes(side) && !existsSync(join(directory, 'tls.crt')),
@@ -35,12 +32,15 @@ export async function checkPendingCertificates(
       ? getClientTlsMode(settings) === 'tls'
       : getQuorumTlsMode(settings) !== 'accept' && ensemble.members.length > 1,
   );
-  if (mandatory.length === 0 || !(await isRunning())) return;
+  if (mandatory.length === 0) return;
+  const headlessService = ensemble.self.host.replace(/^[^.]*\./, '');
+  // Any other DNS error leaves open whether members are running.
+  if ((await lookUp(headlessService).catch(errorCode)) === 'ENOTFOUND') return;
   findingStore.report(
     mandatory.map(({ side, directory }) =>
       createFinding('ZK-TLS-015', {
         subject: directory,
-        problem: `cert-manager has not issued this certificate yet, but the ${side === 'client' ? 'clients' : 'members'} of the running ensemble would need it at once`,
+        problem: `cert-manager has not issued this certificate yet, but the ${side === 'client' ? 'clients' : 'members'} of a running ensemble would need it at once`,
         remedy: `enable TLS in steps (${TLS_STEPS_PAGE}); if TLS is already on, see kubectl describe certificate, and docs/security.md#rotate-the-ca`,
       }),
     ),
