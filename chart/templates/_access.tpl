@@ -87,7 +87,7 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- $keys := list }}
 {{- range $key, $value := . }}
 {{- $text := print $key "=" $value | lower }}
-{{- $isInternal := regexMatch `(internal|private)[^/=]*=(true|0\.0\.0\.0/0)$|(type|scheme)=(internal|intranet|private)$` $text }}
+{{- $isInternal := regexMatch `(internal|private|disable-public)[^/=]*=(true|0\.0\.0\.0/0)$|(type|scheme|network)=(internal|intranet|private)$|internal-subnetid=.` $text }}
 {{- $hasRanges := and (regexMatch `(source-ranges|allowed-ip-ranges)=.` $text) (include "zk-entrypoint.limitsSources" (list $value)) }}
 {{- if or $isInternal $hasRanges }}
 {{- $keys = append $keys $key }}

@@ -49,7 +49,10 @@ describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernete
     'each kustomization passes `check --manifest`, the Kubernetes API schemas and the restricted Pod Security Standard (directory: %s)',
     async (path) => {
       const objects = build(path);
-      expect(await listManifestFindingLines(objects)).toEqual([]);
+      // That overlay keeps the plaintext port open on purpose.
+      expect(await listManifestFindingLines(objects)).toEqual(
+        path === 'overlays/to-tls' ? [expect.stringContaining('ZK-TLS-021')] : [],
+      );
       for (const object of objects) await validateAgainstSchema(object);
       expect(listPodSpecs(objects).flatMap(findPodSecurityViolations)).toEqual([]);
     },
