@@ -1,6 +1,7 @@
 /**
  * The newest ZooKeeper version whose `mntr` keys were checked against the tables in this file. The check covered the
- * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13.
+ * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13. The counters that 3.10 has
+ * added (`op_count_*`, `ttl_node_*`) are left out, so that they keep the names under which b4e852d7 exported them.
  */
 export const MNTR_REVIEWED_UP_TO = '3.10.0';
 
@@ -38,7 +39,6 @@ const RENAMED_MNTR_KEYS: Readonly<Record<string, string>> = {
   diff_count: 'diff_syncs_total',
   connection_request_count: 'connection_requests_total',
   add_dead_watcher_stall_time: 'add_dead_watcher_stall_seconds_total',
-  op_count_total: 'operations_total',
   quota_exceeded_error_per_namespace: 'namespace_quota_exceeded_total',
 };
 
@@ -103,37 +103,8 @@ const MNTR_COUNTER_KEYS = [
   'sync_processor_request_queued',
   'throttled_ops',
   'tls_handshake_exceeded',
-  'ttl_node_created_count',
-  'ttl_node_deleted_count',
   'unrecoverable_error_count',
   'unsuccessful_handshake',
-];
-
-/** The operations that have a counter `op_count_<name>`, since ZooKeeper 3.10. */
-const COUNTED_OPERATIONS = [
-  'add_watch',
-  'check',
-  'check_watches',
-  'close_session',
-  'create',
-  'create_session',
-  'delete',
-  'exists',
-  'get_acl',
-  'get_all_children_number',
-  'get_children',
-  'get_data',
-  'get_ephemerals',
-  'multi',
-  'multi_read',
-  'ping',
-  'reconfig',
-  'remove_watches',
-  'set_acl',
-  'set_data',
-  'set_watches',
-  'sync',
-  'who_am_i',
 ];
 
 /**
@@ -144,7 +115,6 @@ export const MNTR_METRIC_NAMES: ReadonlyMap<string, string> = new Map([
   ...Object.entries(RENAMED_MNTR_KEYS),
   ...UNCHANGED_MNTR_KEYS.map((key) => [key, key] as const),
   ...MNTR_COUNTER_KEYS.map((key) => [key, `${key.replace(/_count$/, '')}_total`] as const),
-  ...COUNTED_OPERATIONS.map((name) => [`op_count_${name}`, `${name}_operations_total`] as const),
 ]);
 
 /** Clearer metric names for the `mntr` summaries whose keys are ambiguous or lack underscores between words. */
