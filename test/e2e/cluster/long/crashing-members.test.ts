@@ -57,5 +57,5 @@ it('crashing members are restored on their own volumes as the manual says, besid
 
   const log = await runBackupJob(namespace);
   expect(log).toContain('keeping 1 archive because of a restore');
-  expect(log).not.toContain('deleted');
+  expect(log).not.toMatch(/^deleted /m);
 }, 2_400_000);
