@@ -117,6 +117,9 @@ export function buildConventionalMetrics(mntr: MntrValues): MetricFamily[] {
     const baseName =
       labeledKey?.of === 'namespace' ? `namespace_${name.replace('_per_namespace', '_bytes')}` : name;
     const derivedMetric = deriveMetricName(baseName);
+    // These counters of ZooKeeper 3.10 get no `_total`, so that they keep the names under which b4e852d7 exported them.
+    if (statistic === undefined && /^(op_count_|ttl_node_\w+_count$)/.test(name))
+      return { ...derivedMetric, type: 'counter' };
     // A single-valued key that is not in MNTR_METRIC_NAMES comes from a newer ZooKeeper version. Export it as
     // untyped, because it could be a counter or a gauge.
     if (statistic === undefined) return { ...derivedMetric, type: 'untyped' };

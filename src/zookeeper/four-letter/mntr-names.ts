@@ -1,7 +1,6 @@
 /**
  * The newest ZooKeeper version whose `mntr` keys were checked against the tables in this file. The check covered the
- * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13. The counters that 3.10 has
- * added (`op_count_*`, `ttl_node_*`) are left out, so that they keep the names under which b4e852d7 exported them.
+ * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13.
  */
 export const MNTR_REVIEWED_UP_TO = '3.10.0';
 
