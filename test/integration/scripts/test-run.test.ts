@@ -180,13 +180,13 @@ describe('.ci/run', () => {
     expect(run).toMatchObject({ passed: false, lastLine: '10 passed, 1 failed, 0 skipped' });
   });
 
-  it('the image is built once, and the cluster tests get that image', async () => {
+  it('each image is built once, and the cluster tests get it', async () => {
     const run = await runInCheckout('.ci/run', {
-      'scripts/build-image': 'echo BUILD >&2; echo zk-entrypoint:3.9',
+      'scripts/build-image': 'echo "BUILD $1 $2" >&2; echo zk-entrypoint:3.9',
       'scripts/cluster': `echo "$*"; ${PASSING_STUBS['scripts/cluster']}`,
     });
     expect(run).toMatchObject({ passed: true, output: expect.stringContaining('load zk-entrypoint:3.9 ') });
-    expect(run.output.match(/BUILD/g)).toHaveLength(1);
+    expect(run.output.match(/BUILD.*/g)).toEqual(['BUILD --engine podman', 'BUILD --target backup']);
   });
 
   it.for([
