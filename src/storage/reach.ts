@@ -22,6 +22,8 @@ export interface Reach {
   readonly parents?: ReadonlyMap<bigint, bigint>;
   /** A snapshot after this zxid may have come from the leader, although `zxids` do not show that yet. */
   readonly syncedAfter?: bigint | undefined;
+  /** The record says nothing about the files up to this snapshot, as on a migrated volume. */
+  readonly recordedFrom?: bigint | undefined;
 }
 
 export const NO_REACH: Reach = { zxids: [] };
@@ -38,6 +40,7 @@ export function readReach(stateData: RecordedReach | undefined): Reach {
       readTimeline(stateData).epochs.map((it) => [makeZxid(it.epoch, 0), parseZxid(it.parent)]),
     ),
     syncedAfter: begun?.syncedAfter === undefined ? undefined : parseZxid(begun.syncedAfter),
+    recordedFrom: begun?.recordedFrom === undefined ? undefined : parseZxid(begun.recordedFrom),
   };
 }
 

@@ -66,6 +66,8 @@ export interface RecoveryChainOptions {
   readonly laterSnapshots?: readonly LaterSnapshot[];
   /** How far the volume once reached. The logs must lead through each of these zxids, up to `endZxid`. */
   readonly reach?: Reach | undefined;
+  /** Before this zxid, `reach` does not excuse a truncated log. */
+  readonly intactUpTo?: bigint | undefined;
   /**
    * The zxid at which to stop reading the logs. It is an error if they end earlier. By default, they are read
    * to their end.
@@ -312,13 +314,13 @@ export class RecoveryChainBuilder {
 
   /** Returns a sink for the content of the next log. Its `write` returns false once the rest of the log is not needed. */
   openLog(file: DataFile): { write(chunk: Uint8Array): boolean; end(): void } {
-    const { endZxid = file.zxid } = this.#options;
+    const { endZxid = file.zxid, reach = NO_REACH, intactUpTo = 0n } = this.#options;
     if (this.#damagedLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
       // A full disk truncates a log, but cuts off only unacknowledged writes. If the next log begins a new epoch, its
       // zxids cannot show whether more is missing. `#checkContinuity` decides that from the recorded zxids, if any.
       const isTruncated = this.#damagedLog.ending === 'truncated';
       const beginsEpoch = isEpochStart(file.zxid - 1n);
-      const hasRecordedZxids = (this.#options.reach?.zxids.length ?? 0) > 0;
+      const hasRecordedZxids = reach.zxids.length > 0 && this.#hasReached(intactUpTo);
       const isCheckedLater = isTruncated && beginsEpoch && hasRecordedZxids;
       if (file.zxid > this.#lastZxid + 1n && !isCheckedLater)
         this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });

@@ -26,8 +26,13 @@ const StartupVotersSchema = v.object({
    * zk-entrypoint replaces this object at the next start, after which a leader may truncate the log.
    */
   ended: v.optional(HexZxidSchema),
-  /** Set from the time that the server accepts a snapshot until it is recorded: the newest snapshot before it. */
+  /**
+   * The newest snapshot before a possible sync. It is set from the time that the server accepts a snapshot until that
+   * is recorded, and after an exit, because another image may then run on the volume.
+   */
   syncedAfter: v.optional(HexZxidSchema),
+  /** The snapshot from which `reached` has been recorded without a break. Absent in state files of earlier versions. */
+  recordedFrom: v.optional(HexZxidSchema),
   /** The peer with other data that this member has waited for since that start (quorum/second-quorum.ts). */
   rivalId: v.optional(ServerIdSchema),
 });

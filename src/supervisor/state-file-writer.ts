@@ -10,9 +10,10 @@ import { mayHaveData } from '../quorum/reconfig/grow-single-server.ts';
 import { sameVoters } from '../quorum/voter-sets.ts';
 import type { ConflictKind } from '../storage/data-copy.ts';
 import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
+import { findRecordStart } from '../storage/io/record-start.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../storage/io/volume-queue.ts';
-import { formatReach, type Reach, rememberConflict } from '../storage/reach.ts';
+import { formatReach, type Reach, readReach, rememberConflict } from '../storage/reach.ts';
 import { getOwnRestoreEpoch, updateRestoreRecord } from '../storage/restore-record.ts';
 import { formatStateFile, type SavedLoadError, type StateFileData } from '../storage/state-file.ts';
 import { hasFeature } from '../zookeeper/features.ts';
@@ -27,6 +28,7 @@ import {
   type MemberDescription,
   type Observation,
   readVolumeState,
+  type VolumeState,
 } from './observation.ts';
 import type { SupervisorScope } from './scope.ts';
 import { getHistoryAtStart } from './startup/gates/history.ts';
@@ -189,8 +191,10 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
   // volume.
   const shouldDiscardVoters =
     decision.isBootstrapping || usedConsents.some(({ kind }) => kind === 'shrink' || kind === 'empty-volume');
-  // The notice of a sync stays until its snapshot is recorded, which a start without a quorum may not achieve.
-  const syncedAfter = isExtensionActive(observation) ? previousState.begun?.syncedAfter : '0';
+  const syncedAfter = isExtensionActive(observation) ? findPendingSync(volume) : '0';
+  // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
+  const isRecordVoid = volume.data === 'empty' || volume.contents.gap !== undefined;
+  const recordedFrom = findRecordStart(volume.contents.listing, isRecordVoid ? undefined : volume.stateData);
   const hostsByVoterId = Object.fromEntries(listVotingMembers(ensemble).map(({ id, host }) => [id, host]));
   return {
     ...previousState,
@@ -204,13 +208,13 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       voters: member.voters,
       epoch: volume.epoch,
       hosts: hostsByVoterId,
+      recordedFrom: recordedFrom.toString(16),
       ...(syncedAfter !== undefined && { syncedAfter }),
     },
     promised: [],
     ...(volume.standaloneId !== undefined &&
       getValidatedPeers(observation).some(mayHaveData) && { hasOtherCopies: true }),
-    // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
-    ...((volume.data === 'empty' || volume.contents.gap !== undefined) && { reached: undefined }),
+    ...(isRecordVoid && { reached: undefined }),
     ...getHistoryAtStart(observation, decision.isBootstrapping),
     running: readOomKillBaseline(),
     memberIn: decision.wasMember ? settings.podUid : undefined,
@@ -224,6 +228,13 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       ...usedConsents.map(({ kind, token }) => ({ kind, token, at: timestamp })),
     ],
   };
+}
+
+/** The notice of a sync stays until its snapshot is recorded, which a start without a quorum may not achieve. */
+function findPendingSync({ stateData, contents }: VolumeState): string | undefined {
+  const { syncedAfter } = readReach(stateData);
+  const newestZxid = contents.listing.data.snapshots[0]?.zxid ?? 0n;
+  return syncedAfter !== undefined && newestZxid > syncedAfter ? syncedAfter.toString(16) : undefined;
 }
 
 function describeRestoreAtStart(

@@ -37,7 +37,7 @@ export function findStartupGap(
       baseSnapshot !== undefined &&
       file.zxid > maxZxid(baseSnapshot.zxid, FIRST_EPOCH_ZXID) &&
       mayComeFromLeader(file, isSoleMember) &&
-      !wasNeverNeeded(file.zxid, reach),
+      (file.zxid <= (reach.recordedFrom ?? 0n) || !wasNeverNeeded(file.zxid, reach)),
   );
   const gap = scanChain(listing, baseSnapshot, newerSnapshots, reach);
   // If the files themselves show a gap, report that one, because it names the file.
@@ -63,6 +63,7 @@ function scanChain(
         baseZxid,
         reach.zxids,
         reach.end,
+        reach.recordedFrom,
         ...(reach.parents ?? []),
         ...newerSnapshots.map(({ name }) => name),
         ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0 || reachedZxid > 0n),
@@ -70,7 +71,8 @@ function scanChain(
       () => {
         const logs = openLogs(log, logFiles);
         const laterSnapshots = newerSnapshots.map((file) => ({ file }));
-        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, endZxid }).gap;
+        const intactUpTo = reach.recordedFrom;
+        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, intactUpTo, endZxid }).gap;
       },
     ),
   );

@@ -4,12 +4,11 @@
  */
 import { getMaxRecordBytes } from '../../config/max-record-size.ts';
 import type { Finding } from '../../findings/finding.ts';
-import type { DataFile, VolumeListing } from '../../storage/data-files.ts';
 import { findNewestCompleteSnapshot } from '../../storage/io/read-data-files.ts';
+import { findRecordStart } from '../../storage/io/record-start.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { explainIntactSnapshot } from '../../storage/load-errors.ts';
-import { type Reach, readReach } from '../../storage/reach.ts';
-import type { ChainGap } from '../../storage/recovery-chain.ts';
+import { readReach } from '../../storage/reach.ts';
 import {
   createDamagedSnapshotFinding,
   createGapFinding,
@@ -28,12 +27,13 @@ export async function checkFallback(
   const { listing } = volume.contents;
   const skipped = findNewestCompleteSnapshot(listing.data)?.file;
   const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
-  const reach = includeUnrecordedSync(readReach(volume.stateData), listing, skipped);
-  const recordedGap = findStartupGap(listing, { zxid: loadedZxid }, isSole, reach);
-  if (skipped === undefined || skipped.zxid <= loadedZxid)
-    return recordedGap && createGapFinding(listing, recordedGap);
-  const gap = recordedGap ?? findUnrecordedGap(listing, loadedZxid, isSole, reach);
+  const recordedFrom = findRecordStart(listing, volume.stateData);
+  const gap = findStartupGap(listing, { zxid: loadedZxid }, isSole, {
+    ...readReach(volume.stateData),
+    recordedFrom,
+  });
   if (gap === undefined) return undefined;
+  if (skipped === undefined || skipped.zxid <= loadedZxid) return createGapFinding(listing, gap);
   const summary = await summarizeSnapshot(listing.data, skipped);
   return summary === undefined
     ? createDamagedSnapshotFinding(listing, skipped, gap)
@@ -59,43 +59,4 @@ export async function predictFallback(observation: MemberVolume): Promise<Findin
       return file === newest ? undefined : checkFallback(observation, file.zxid);
   }
   return undefined;
-}
-
-/**
- * The record is outdated if a snapshot and then a log were begun after it, as when another image has run on the volume.
- * The snapshots since then may have come from the leader. `newest` is the last one that looks complete.
- */
-function includeUnrecordedSync(
-  reach: Reach,
-  { data, log }: VolumeListing,
-  newest: DataFile | undefined,
-): Reach {
-  const recordedZxid = reach.zxids.at(-1) ?? 0n;
-  const isOutdated = data.snapshots.some(
-    ({ zxid }) => zxid > recordedZxid && zxid <= (newest?.zxid ?? 0n) && zxid < (log.logs[0]?.zxid ?? 0n),
-  );
-  return isOutdated ? { ...reach, syncedAfter: reach.syncedAfter ?? recordedZxid } : reach;
-}
-
-/**
- * A fallback can go back to before the record began, as on a migrated volume. A gap that the files show before the newest log
- * therefore counts, unless the record confirms that an epoch has ended there.
- */
-function findUnrecordedGap(
-  { data, log }: VolumeListing,
-  loadedZxid: bigint,
-  isSole: boolean,
-  reach: Reach,
-): ChainGap | undefined {
-  const snapshots = data.snapshots.filter(({ zxid }) => zxid < (log.logs[0]?.zxid ?? 0n));
-  const withoutRecord = { ...reach, zxids: [], end: undefined };
-  const gap = findStartupGap(
-    { data: { ...data, snapshots }, log },
-    { zxid: loadedZxid },
-    isSole,
-    withoutRecord,
-  );
-  // The record also lists the loaded snapshot, which says nothing about the end of its epoch.
-  const epochEnds = reach.zxids.slice(0, -1).filter((zxid) => zxid > loadedZxid);
-  return gap === undefined || epochEnds.includes(gap.after) ? undefined : gap;
 }

@@ -145,12 +145,14 @@ export class ReachRecorder {
       ...appliedZxids.filter((zxid) => this.#isStandalone || zxid <= (lastLoggedZxid ?? 0n)),
     ]);
     const snapshotZxids = await this.#findUnloggedSnapshots(data, zxids);
+    // Without the extension, a sync can begin at any time without notice.
+    const syncedAfter = isExtensionActive(this.#context.state.observation) ? undefined : 0n;
     return {
       zxids: compactZxids([...zxids, ...snapshotZxids], data.snapshots.at(-1)?.zxid),
       end: hasExited ? lastLoggedZxid : undefined,
       committed: this.#committedZxid,
-      // Without the extension, a sync can begin at any time without notice.
-      syncedAfter: hasExited || isExtensionActive(this.#context.state.observation) ? undefined : 0n,
+      // After an exit, another image may run on the volume.
+      syncedAfter: hasExited ? (data.snapshots[0]?.zxid ?? 0n) : syncedAfter,
     };
   }
 

@@ -1,6 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { checkFallback, predictFallback } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
+import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
+import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
 import {
   buildTxns,
   compressSnapshot,
@@ -10,7 +13,7 @@ import {
 } from '../../../support/data-files.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 import { getDataDirectories } from '../../../support/stopped-member.ts';
-import { createMember, createVolume } from '../../../unit/supervisor/startup/member.ts';
+import { createMember, createObservation, createVolume } from '../../../unit/supervisor/startup/member.ts';
 
 type Files = Record<string, Buffer | string>;
 
@@ -99,24 +102,135 @@ it.each([
 });
 
 const TORN_LOG = { 'log.100000001': WHOLE_LOG.subarray(0, -9) };
+const TRUNCATED = INTACT.subarray(0, 99);
+const UNFINISHED_GZIP = compressSnapshot(INTACT, '.gz').subarray(0, 40);
+const FIRST_EPOCH = { ...BEFORE_SYNC, acceptedEpoch: '1', currentEpoch: '1' };
 
-it.each<[string, Files, string[], string | undefined]>([
-  ['does not excuse a torn log from before it', TORN_LOG, ['200000003'], 'ZK-VOLUME-005'],
-  ['does not excuse a torn log from after it', TORN_LOG, ['100000003'], 'ZK-VOLUME-005'],
-  [
-    'does not excuse a truncated snapshot from before it',
-    { [SYNCED]: INTACT.subarray(0, 99) },
-    ['200000003'],
-    'ZK-VOLUME-005',
-  ],
-  [
-    'excuses a log that a full disk has torn while it was kept',
-    TORN_LOG,
-    ['100000008', '200000003'],
-    undefined,
-  ],
-])('the record %s', async (_case, files, zxids, code) => {
-  expect(
-    (await checkFallback(await observe({ ...AFTER_SYNC, ...files, [OWN]: DAMAGED }, zxids), 0n))?.code,
-  ).toBe(code);
+/** A volume whose state file is written by the supervisor's own code. The files stand in for the server. */
+async function createRecordedVolume(initialFiles: Files) {
+  const { member: base } = await observe(initialFiles);
+  const input = { ...base.config.input, extension: { jar: 'a.jar' } };
+  const member = { ...base, config: { ...base.config, input } } as typeof base;
+  const { settings } = member.config;
+  const read = () => createObservation(member, readVolumeState(member));
+  const change = (files: Files) => writeVolume(settings, files);
+  return {
+    change,
+    /** Starts the member, lets it write `files`, and records its exit unless the power fails. */
+    async run(files: Files = {}, { losesPower = false } = {}) {
+      const state = new MemberState(read());
+      const scope = { log: { write() {} }, signal: new AbortController().signal };
+      const stateFile = new StateFileWriter(state, settings as never, scope as never);
+      stateFile.recordStart();
+      change(files);
+      if (losesPower) return;
+      const reach = await new ReachRecorder({ ...scope, state, stateFile }).measureAfterExit();
+      expect(await stateFile.recordExit({ isClean: true, reach })).toBe(true);
+    },
+    async isRefused() {
+      const observation = read();
+      return (observation.volume.contents.gap ?? (await predictFallback(observation))) !== undefined;
+    },
+  };
+}
+
+/** The record of this volume ends at 0x100000003, and any later change is the work of another image. */
+async function createStoppedVolume() {
+  const volume = await createRecordedVolume(FIRST_EPOCH);
+  await volume.run({ 'snapshot.100000003': encodeSnapshot(buildTxns(1, 1, 3)) });
+  return volume;
+}
+
+describe.each([
+  ['before a migration', () => createRecordedVolume(FIRST_EPOCH)],
+  ['during a rollback of the image', createStoppedVolume],
+])('a gap that arose %s', (_when, createStart) => {
+  describe.each<[string, Files]>([
+    ['a torn log', TORN_LOG],
+    ['a truncated snapshot', { [SYNCED]: TRUNCATED }],
+  ])('from %s', (_cause, gap) => {
+    it.each([
+      ['damaged', DAMAGED],
+      ['truncated', TRUNCATED],
+    ])('counts once the snapshot after it is %s', async (_damage, content) => {
+      const volume = await createStart();
+      volume.change({ ...AFTER_SYNC, ...gap, [OWN]: INTACT });
+      await volume.run();
+      await volume.run();
+      expect(await volume.isRefused()).toBe(false);
+      volume.change({ [OWN]: content });
+      expect(await volume.isRefused()).toBe(true);
+    });
+
+    it('still counts after the server was killed while loading', async () => {
+      const volume = await createStart();
+      volume.change({ ...AFTER_SYNC, ...gap, [OWN]: DAMAGED });
+      expect(await volume.isRefused()).toBe(true);
+      await volume.run();
+      expect(await volume.isRefused()).toBe(true);
+    });
+  });
+
+  it.each<[string, Files]>([
+    ['truncated', { ...AFTER_SYNC, [SYNCED]: TRUNCATED }],
+    ['damaged, and no log follows it', { [SYNCED]: DAMAGED, acceptedEpoch: '2', currentEpoch: '2' }],
+  ])('counts if the newest snapshot is from a sync and is %s', async (_damage, files) => {
+    const volume = await createStart();
+    volume.change(files);
+    expect(await volume.isRefused()).toBe(true);
+  });
+});
+
+it.each<[string, Files, boolean]>([
+  ['a power failure', {}, true],
+  ['an interrupted sync of the same snapshot', { [SYNCED]: TRUNCATED }, false],
+])('a damaged snapshot counts if another image received it after %s', async (_case, files, losesPower) => {
+  const volume = await createStoppedVolume();
+  await volume.run(files, { losesPower });
+  volume.change({ ...AFTER_SYNC, [SYNCED]: DAMAGED });
+  expect(await volume.isRefused()).toBe(true);
+});
+
+describe('files that the member itself left unfinished', () => {
+  const inEpoch = (epoch: number, files: Files) => ({
+    acceptedEpoch: `${epoch}`,
+    currentEpoch: `${epoch}`,
+    ...files,
+  });
+
+  it.each([
+    ['', TRUNCATED],
+    ['.gz', UNFINISHED_GZIP],
+  ])('are no gap if the disk fills up in every run (snapshot%s)', async (suffix, unfinished) => {
+    const volume = await createStoppedVolume();
+    for (const epoch of [1, 2, 4]) {
+      await volume.run(
+        inEpoch(epoch, {
+          [`log.${epoch}00000001`]: encodeLog(buildTxns(epoch, 1, 9)).subarray(0, -9),
+          [`snapshot.${epoch}00000005${suffix}`]: unfinished,
+        }),
+      );
+      expect(await volume.isRefused()).toBe(false);
+    }
+  });
+
+  it.each<[string, Files, Files]>([
+    ['the next epoch is not recorded yet', { ...TORN_LOG, 'snapshot.100000005.gz': UNFINISHED_GZIP }, {}],
+    [
+      'the first record after the loaded snapshot is torn',
+      { 'log.100000004': encodeLog(buildTxns(1, 4, 4)).subarray(0, -9) },
+      { [`${OWN}.gz`]: UNFINISHED_GZIP },
+    ],
+  ])('are no gap if %s', async (_case, firstFiles, laterFiles) => {
+    const volume = await createStoppedVolume();
+    await volume.run(firstFiles);
+    await volume.run(inEpoch(2, { 'log.200000001': AFTER_SYNC['log.200000001'], ...laterFiles }));
+    expect(await volume.isRefused()).toBe(false);
+  });
+
+  it('are no gap if the power fails right after a start', async () => {
+    const volume = await createStoppedVolume();
+    await volume.run({ ...AFTER_SYNC, 'snapshot.200000000': TRUNCATED }, { losesPower: true });
+    expect(await volume.isRefused()).toBe(false);
+  });
 });

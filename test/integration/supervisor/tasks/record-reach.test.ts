@@ -48,6 +48,7 @@ it('a start keeps the notice of a sync whose snapshot was never recorded', async
   const member = { ...base, config: { ...base.config, input } } as typeof base;
   const record = { begun: { voters: [1, 2, 3], epoch: 1, syncedAfter: '100000005' } };
   const volume = createVolume(member, { record } as never);
+  writeVolume(member.config.settings, { 'snapshot.100000009': '' });
   const listing = listVolume(member.config.settings, member.config.distribution.version);
   const state = new MemberState(
     createObservation(member, { ...volume, contents: { ...volume.contents, listing } }),
