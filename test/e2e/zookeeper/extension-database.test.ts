@@ -36,6 +36,14 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
     ]);
   });
 
+  it('ends the JVM after a fallback if the supervisor has died', async () => {
+    const args = ['fallbackWithoutSupervisor', 'extended', createTempDirectory()];
+    await expect(runProgram(args, ['-Dzkentrypoint.asksSupervisor=true'])).rejects.toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/asking$/),
+    });
+  });
+
   it('uses a snapshot if reading the log throws', async () => {
     expect(await run('unreadableLog')).toBe('SNAP false');
   });

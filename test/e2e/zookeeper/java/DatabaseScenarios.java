@@ -196,6 +196,15 @@ public final class DatabaseScenarios {
     return String.join(" ", questions.toString().lines().filter(line -> line.contains("fallback")).toArray(String[]::new));
   }
 
+  /** The supervisor has died, and a write to it has failed. The JVM must end before this returns. */
+  String fallbackWithoutSupervisor() {
+    System.err.close();
+    System.err.println();
+    System.out.println("asking");
+    Supervisor.confirmFallback(0);
+    return "continued";
+  }
+
   /** Returns a zxid that is no longer in the commit log. */
   private long writeLongLog() throws IOException {
     long first = apply(create("/a", 0));
