@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fetchCommittedConfig, sendReconfig } from '../../../src/quorum/io/reconfig-client.ts';
 import { createSuperUser } from '../../../src/supervisor/startup/super-user.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import {
   buildPlainServerCommand,
@@ -18,6 +19,7 @@ import {
   expectNoLostWritesDuring,
   getTestJavaHome,
   getTestZooKeeperHome,
+  getTestZooKeeperVersion,
   restartMemberAndWait,
   supportsDynamicMembership,
   waitForServingMembers,
@@ -33,7 +35,17 @@ const KEEPS_KEY = { ZK_MEMBERSHIP: 'dynamic', ZK_EXTRA_CONFIG: 'reconfigEnabled=
 const formatServerLine = (address: LocalMemberAddress) =>
   `server.${address.id}=${formatServerAddress(address)};${address.host}:${address.clientPort}`;
 
-function createOldLaunch(configFile: string): Launcher {
+/** The change that docs/migration.md asks for. */
+function moveClientPort(addresses: readonly LocalMemberAddress[], ownId: number): string[] {
+  return addresses.flatMap((address) => [
+    `server.${address.id}=${formatServerAddress(address)}`,
+    ...(address.id === ownId
+      ? [`clientPortAddress=${address.host}`, `clientPort=${address.clientPort}`]
+      : []),
+  ]);
+}
+
+function createOldLaunch(configFile: string, movesClientPort = false): Launcher {
   return ({ id, directory, memberAddresses }) => {
     const path = join(directory, configFile);
     for (const each of [dirname(path), join(directory, 'data')]) mkdirSync(each, { recursive: true });
@@ -42,7 +54,7 @@ function createOldLaunch(configFile: string): Launcher {
       `dataDir=${directory}/data`,
       `dataLogDir=${directory}/datalog`,
       ...['tickTime=500', 'initLimit=20', 'syncLimit=10', 'admin.enableServer=false', 'reconfigEnabled=true'],
-      ...memberAddresses.map(formatServerLine),
+      ...(movesClientPort ? moveClientPort(memberAddresses, id) : memberAddresses.map(formatServerLine)),
     ];
     if (configFile === IN_CONTAINER || !existsSync(path)) writeFileSync(path, `${lines.join('\n')}\n`);
     const command = buildPlainServerCommand(
@@ -77,7 +89,9 @@ async function startOldServers(configFile: string, isReconfigured = false) {
     memberAddresses,
     launch: createEntrypointLaunch(env),
   });
-  return { ensemble, members, withNewImage, withOldImage: { memberAddresses } };
+  // ZooKeeper 3.10 closes a port from its server line when it receives a list without one (QuorumPeer.processReconfig).
+  const launch = createOldLaunch(configFile, isAtLeast(getTestZooKeeperVersion(), '3.10.0'));
+  return { ensemble, members, withNewImage, withOldImage: { memberAddresses, launch } };
 }
 
 const getAddress = ({ host, port }: LocalMember) => ({ host, port, timeoutMs: 30_000 });
