@@ -76,11 +76,13 @@ it('after the loss of the release and its volumes, reinstalling the Helm chart w
   expect(await readJobLogs(namespace)).toContain('nothing was restored');
   await expectRestoredState(writer, { kept, undone: [] });
 
-  // The restored archive survives, and of the later ones only the newest.
+  // The restored archive and the next one survive, and of the later ones only the newest.
   const [restored] = await fetchNewestArchive(namespace);
-  await runBackupJob(namespace);
-  const newest = /^stored (\S+)/m.exec(await runBackupJob(namespace))?.[1];
-  expect(await fetchNewestArchive(namespace)).toEqual([restored, newest]);
+  const storeArchive = async () => /^stored (\S+)/m.exec(await runBackupJob(namespace))?.[1];
+  const first = await storeArchive();
+  await storeArchive();
+  const newest = await storeArchive();
+  expect(await fetchNewestArchive(namespace)).toEqual([restored, first, newest]);
 });
 
 it('the backup PVC survives `kubectl delete -k`, and its archive can restore a new ensemble to a point in time', async () => {
