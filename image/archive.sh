@@ -5,10 +5,11 @@
 # Usage: archive.sh ARCHIVE CERTIFICATES
 set -euo pipefail
 archive=$1 certificates=$2 program=${PROGRAM:-zk-entrypoint}
-log_file=$(mktemp)
+log_file=$(mktemp) check_output=''
 
 fail() {
   echo "build: $*: $(tail -n 5 "$log_file")" >&2
+  [ -z "$check_output" ] || echo "build: the last check said: $check_output" >&2
   exit 1
 }
 
@@ -27,15 +28,17 @@ rm -f "$archive"
 JVMFLAGS="-XX:ArchiveClassesAtExit=$archive" "$program" start >"$log_file" 2>&1 &
 supervisor=$!
 trap 'kill -TERM "$supervisor" 2>/dev/null || true' EXIT
-# ZooKeeper responds to ruok shortly before it serves clients, so wait for both checks.
-for _ in $(seq 300); do
-  kill -0 "$supervisor" 2>/dev/null || fail 'ZooKeeper exited'
-  if "$program" ready >/dev/null 2>&1 && "$program" status >/dev/null 2>&1; then break; fi
-  sleep 0.1
+# ZooKeeper responds to ruok before it serves clients, and opens its TLS port after that. On a busy machine, its first
+# handshake also takes seconds.
+for check in ready status sanity; do
+  deadline=$((SECONDS + 180))
+  until check_output=$("$program" "$check" 2>&1); do
+    kill -0 "$supervisor" 2>/dev/null || fail 'ZooKeeper exited'
+    [ "$SECONDS" -lt "$deadline" ] || fail "ZooKeeper failed the $check check"
+    sleep 0.1
+  done
 done
-"$program" ready >/dev/null || fail 'ZooKeeper did not start'
-"$program" status >/dev/null || fail 'ZooKeeper is not serving clients'
-"$program" sanity >/dev/null || fail 'ZooKeeper failed the sanity check'
+check_output=''
 kill -TERM "$supervisor"
 trap - EXIT
 wait "$supervisor" || fail 'ZooKeeper did not shut down cleanly'
