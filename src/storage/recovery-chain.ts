@@ -314,14 +314,13 @@ export class RecoveryChainBuilder {
 
   /** Returns a sink for the content of the next log. Its `write` returns false once the rest of the log is not needed. */
   openLog(file: DataFile): { write(chunk: Uint8Array): boolean; end(): void } {
-    const { endZxid = file.zxid, reach = NO_REACH, intactUpTo = 0n } = this.#options;
+    const { endZxid = file.zxid } = this.#options;
     if (this.#damagedLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
       // A full disk truncates a log, but cuts off only unacknowledged writes. If the next log begins a new epoch, its
       // zxids cannot show whether more is missing. `#checkContinuity` decides that from the recorded zxids, if any.
       const isTruncated = this.#damagedLog.ending === 'truncated';
       const beginsEpoch = isEpochStart(file.zxid - 1n);
-      const hasRecordedZxids = reach.zxids.length > 0 && this.#hasReached(intactUpTo);
-      const isCheckedLater = isTruncated && beginsEpoch && hasRecordedZxids;
+      const isCheckedLater = isTruncated && beginsEpoch && this.#isWithinRecord();
       if (file.zxid > this.#lastZxid + 1n && !isCheckedLater)
         this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
       this.#damagedLog = undefined;
@@ -447,6 +446,13 @@ export class RecoveryChainBuilder {
       this.#unreachedSnapshots.shift();
     }
     return true;
+  }
+
+  /** The reach says nothing about the logs that another image wrote before it began, or after the recorded exit. */
+  #isWithinRecord(): boolean {
+    const { base, reach = NO_REACH, intactUpTo = 0n } = this.#options;
+    const isAfterExit = reach.end !== undefined && this.#lastZxid > maxZxid(base, reach.end);
+    return reach.zxids.length > 0 && this.#hasReached(intactUpTo) && !isAfterExit;
   }
 
   /** The logs lead up to the start of an epoch if they end exactly where the timeline says that it began. */

@@ -132,7 +132,7 @@ async function diagnoseIfUnexplained(
 async function measureReach({ reachRecorder, lifecycle, fatalErrorMonitor }: ExitContext): Promise<Reach> {
   if (reachRecorder === undefined || lifecycle.jvm?.pid === undefined) return NO_REACH;
   // A record of files that may have a gap would vouch for them at the next start.
-  if (fatalErrorMonitor?.isFallbackUnconfirmed) return NO_REACH;
+  if (fatalErrorMonitor?.isFallbackUnconfirmed || fatalErrorMonitor?.loadFailure) return NO_REACH;
   return reachRecorder.measureAfterExit().catch(() => NO_REACH);
 }
 

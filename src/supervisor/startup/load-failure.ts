@@ -88,9 +88,8 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
     ...readReach(volume.stateData).zxids.map(epochOfZxid),
     ...((restore && epoch <= restore.epoch && restore.verifiedEpochs) || []).map(BigInt),
   ];
-  const isCovered =
-    recordedEpochs.includes(epoch - 1n) ||
-    (recordedEpochs.some((it) => it < epoch) && recordedEpochs.some((it) => it >= epoch));
+  // A record that stops in the previous epoch does not show where that epoch ended.
+  const isCovered = recordedEpochs.some((it) => it < epoch) && recordedEpochs.some((it) => it >= epoch);
   if (isCovered || isLoggedTwice(listing.log, zxid)) return undefined;
   // Unless an earlier transaction has matched, the snapshot may just be fuzzy and already contain this one.
   if (!listing.log.logs.some((log) => log.zxid > snapshot.zxid && log.zxid < zxid)) {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
@@ -9,14 +9,15 @@ import {
   cutPower,
   forgetReach,
   getStateFilePath,
+  listMemberLogs,
   listMemberSnapshots,
   read,
   readMemberStateFile,
   stop,
   write,
+  writeToLog,
 } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
-import { poll } from '../../support/poll.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
@@ -26,22 +27,6 @@ import {
 } from '../../support/real-members.ts';
 
 const REFUSED = { status: 78, signal: null };
-
-/** Returns the paths of the member's transaction logs, oldest first. */
-function listLogs({ directory }: LocalMember): string[] {
-  const logDir = join(directory, 'datalog/version-2');
-  const parseZxid = (name: string) => Number.parseInt(name.slice('log.'.length), 16);
-  return readdirSync(logDir)
-    .toSorted((one, other) => parseZxid(one) - parseZxid(other))
-    .map((name) => join(logDir, name));
-}
-
-/** Creates a znode, and returns the member's transaction log once it has that write. */
-async function writeToLog(member: LocalMember, path: string): Promise<string> {
-  await write(member, path, 'kept');
-  const findLog = () => listLogs(member).find((log) => readFileSync(log).includes(path));
-  return poll(findLog, { intervalMs: 250, timeoutMs: 300_000 });
-}
 
 /** Asserts that `check` predicts a refusal and that `start` refuses. Returns the consent token, if one is offered. */
 async function expectRefusal(member: LocalMember, code: string): Promise<string | undefined> {
@@ -107,7 +92,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'snapshotAtStart'))('a stan
 
   it('asks for consent when it is migrated with a snapshot but no transaction log', async () => {
     const [member] = ensemble.members;
-    for (const path of [getStateFilePath(member), ...listLogs(member)]) rmSync(path);
+    for (const path of [getStateFilePath(member), ...listMemberLogs(member)]) rmSync(path);
     const token = await expectRefusal(member, 'ZK-VOLUME-070');
     member.start({ env: { ZK_CONSENT: token ?? '' } });
     await waitForServingMembers(member);

@@ -117,3 +117,19 @@ export async function queryMemberProbe(
   const response = await querySupervisor({ host, port: healthPort, path, timeoutMs: 3_000 });
   return response.kind === 'answer' ? `${response.status} ${response.body}` : response.kind;
 }
+
+/** Returns the paths of the member's transaction logs, oldest first. */
+export function listMemberLogs({ directory }: LocalMember): string[] {
+  const logDir = join(directory, 'datalog/version-2');
+  const parseZxid = (name: string) => Number.parseInt(name.slice('log.'.length), 16);
+  return readdirSync(logDir)
+    .toSorted((one, other) => parseZxid(one) - parseZxid(other))
+    .map((name) => join(logDir, name));
+}
+
+/** Creates a znode, and returns the member's transaction log once it has that write. */
+export async function writeToLog(member: LocalMember, path: string): Promise<string> {
+  await write(member, path, 'kept');
+  const findLog = () => listMemberLogs(member).find((log) => readFileSync(log).includes(path));
+  return poll(findLog, { intervalMs: 250, timeoutMs: 300_000 });
+}

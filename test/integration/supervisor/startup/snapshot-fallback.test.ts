@@ -171,6 +171,14 @@ describe.each([
     });
   });
 
+  it('counts if a log after the newest snapshot is truncated at the end of an epoch', async () => {
+    const volume = await createStart();
+    volume.change({ ...AFTER_SYNC, 'log.100000001': WHOLE_LOG });
+    expect(await volume.isRefused()).toBe(false);
+    volume.change(TORN_LOG);
+    expect(await volume.isRefused()).toBe(true);
+  });
+
   it.each<[string, Files]>([
     ['truncated', { ...AFTER_SYNC, [SYNCED]: TRUNCATED }],
     ['damaged, and no log follows it', { [SYNCED]: DAMAGED, acceptedEpoch: '2', currentEpoch: '2' }],
@@ -225,6 +233,16 @@ describe('files that the member itself left unfinished', () => {
     const volume = await createStoppedVolume();
     await volume.run(firstFiles);
     await volume.run(inEpoch(2, { 'log.200000001': AFTER_SYNC['log.200000001'], ...laterFiles }));
+    expect(await volume.isRefused()).toBe(false);
+  });
+
+  it.each<[string, Files]>([
+    ['continued the log', {}],
+    ['received a snapshot', { 'snapshot.10000000f': encodeSnapshot(buildTxns(1, 1, 15)) }],
+  ])('are no gap after another image has %s', async (_case, files) => {
+    const volume = await createStoppedVolume();
+    await volume.run(TORN_LOG);
+    volume.change(inEpoch(2, { 'log.200000001': AFTER_SYNC['log.200000001'], ...files }));
     expect(await volume.isRefused()).toBe(false);
   });
 
