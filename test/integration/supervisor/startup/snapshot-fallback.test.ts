@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
+import { detectLostTransactions } from '../../../../src/supervisor/startup/load-failure.ts';
 import { checkFallback, predictFallback } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
 import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
 import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
@@ -116,6 +117,7 @@ async function createRecordedVolume(initialFiles: Files) {
   const change = (files: Files) => writeVolume(settings, files);
   return {
     change,
+    read,
     /** Starts the member, lets it write `files`, and records its exit unless the power fails. */
     async run(files: Files = {}, { losesPower = false } = {}) {
       const state = new MemberState(read());
@@ -169,6 +171,19 @@ describe.each([
       await volume.run();
       expect(await volume.isRefused()).toBe(true);
     });
+  });
+
+  it('is still left to the digests after a start that ended before the data was loaded', async () => {
+    const volume = await createStart();
+    volume.change({
+      ...AFTER_SYNC,
+      'log.300000001': encodeLog(buildTxns(3, 1, 3)),
+      acceptedEpoch: '3',
+      currentEpoch: '3',
+    });
+    await volume.run();
+    const errorLog = `First digest mismatch on txn: 7,1,${0x200000001},0,1\n`;
+    expect((await detectLostTransactions(volume.read(), errorLog))?.code).toBe('ZK-VOLUME-072');
   });
 
   it('counts if a log after the newest snapshot is truncated at the end of an epoch', async () => {
