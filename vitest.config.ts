@@ -32,6 +32,7 @@ export default defineConfig({
     reporters: ['default'],
     projects: [
       // Unit tests share no mutable state, and loading the modules once per worker halves their run time.
+      // A test that calls vi.mock belongs in test/integration, because another file may have loaded the real module.
       defineProject({ name: 'unit', include: ['test/unit/**/*.test.ts'], ...FAST, isolate: false }),
       defineProject({
         name: 'quick',
