@@ -5,7 +5,7 @@
 import { epochOfZxid, isEpochStart, makeZxid, parseZxid } from '../zookeeper/zxid.ts';
 import type { ConflictKind } from './data-copy.ts';
 import type { StateFileData } from './state-file.ts';
-import { EMPTY_TIMELINE, type Timeline } from './timeline.ts';
+import { EMPTY_TIMELINE, getLastCommitted, type Timeline } from './timeline.ts';
 
 /** The zxids that were once durable on a volume. Its snapshot and logs must still lead through all of them. */
 export interface Reach {
@@ -79,6 +79,16 @@ export function readTimeline(stateData: RecordedReach | undefined): Timeline {
   return readValidRecord(stateData)?.timeline ?? EMPTY_TIMELINE;
 }
 
+/**
+ * Lists the recorded epochs up to the last one that the member has seen committed. Later ones were only found in the
+ * files after an exit, so ZooKeeper may never have loaded them. A record without a timeline counts in full.
+ */
+export function listServedEpochs(stateData: RecordedReach | undefined): bigint[] {
+  const timeline = readValidRecord(stateData)?.timeline;
+  const epochs = readReach(stateData).zxids.map(epochOfZxid);
+  return timeline ? epochs.filter((epoch) => epoch <= epochOfZxid(getLastCommitted(timeline))) : epochs;
+}
+
 /** Returns the keys of the state file that store a changed timeline. */
 export function updateTimeline(
   stateData: RecordedReach,
@@ -115,9 +125,11 @@ export function formatReach(
   stateData: RecordedReach,
 ): Partial<StateFileData> {
   const { begun, consents } = stateData;
+  // Only the record of an earlier version may lack a timeline (see `listServedEpochs`).
+  const record = readValidRecord(stateData) ?? { timeline: EMPTY_TIMELINE };
   const timeline = committed
     ? { ...readTimeline(stateData), committed: committed.toString(16) }
-    : readValidRecord(stateData)?.timeline;
+    : record.timeline;
   return {
     ...(zxids.length > 0 && {
       reached: {

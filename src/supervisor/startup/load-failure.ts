@@ -11,7 +11,7 @@ import { findHighestEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
-import { readReach } from '../../storage/reach.ts';
+import { listServedEpochs } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
@@ -85,7 +85,7 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
   // Restored data has no reach yet, but its archive was verified against that of its source.
   const restore = volume.stateData?.restore;
   const recordedEpochs = [
-    ...readReach(volume.stateData).zxids.map(epochOfZxid),
+    ...listServedEpochs(volume.stateData),
     ...((restore && epoch <= restore.epoch && restore.verifiedEpochs) || []).map(BigInt),
   ];
   // A record that stops in the previous epoch does not show where that epoch ended.

@@ -137,13 +137,10 @@ export class ReachRecorder {
     const epochEnds = await this.#logFollower.readEpochEnds(log, from, committedZxid);
     const lastLoggedZxid = epochEnds.at(-1);
     const hasExited = committedZxid === undefined;
-    // A server that has begun no log may have exited before it compared the digests of the existing ones.
-    const hasBegunLog = log.logs[0]?.zxid !== this.#context.state.volume.contents.listing.log.logs[0]?.zxid;
-    // After an exit, the last epoch may end in uncommitted transactions. Its leader has settled the earlier epochs.
-    const settledEnds = hasBegunLog ? epochEnds.slice(0, -1) : [];
     const zxids = compactZxids([
       ...recordedZxids,
-      ...(hasExited ? settledEnds : epochEnds),
+      // After an exit, the last epoch may end in uncommitted transactions. Its leader has settled the earlier epochs.
+      ...(hasExited ? epochEnds.slice(0, -1) : epochEnds),
       // A standalone server logs each transaction before it applies it.
       ...appliedZxids.filter((zxid) => this.#isStandalone || zxid <= (lastLoggedZxid ?? 0n)),
     ]);

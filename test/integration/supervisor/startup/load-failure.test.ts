@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatReach, readReach } from '../../../../src/storage/reach.ts';
 import type { StateFileData } from '../../../../src/storage/state-file.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { detectLostTransactions } from '../../../../src/supervisor/startup/load-failure.ts';
@@ -29,11 +30,21 @@ async function diagnoseMismatch(epoch: number, record: Partial<StateFileData>) {
   return (await detectLostTransactions(createObservation(member, volume), errorLog))?.code;
 }
 
+const BOTH_EPOCHS = ['100000003', '200000001'];
+
 it.each([
-  ['is harmless if the record spans the change of epoch', ['100000003', '200000001'], undefined],
-  ['is fatal if the record stops in the previous epoch', ['100000003'], 'ZK-VOLUME-072'],
-])('a digest mismatch at the start of an epoch %s', async (_case, zxids, code) => {
-  expect(await diagnoseMismatch(2, { reached: { zxids, consents: 0 } })).toBe(code);
+  ['is harmless if the record spans the change of epoch', BOTH_EPOCHS, '200000001', undefined],
+  ['is harmless if a version without a timeline has recorded that change', BOTH_EPOCHS, undefined, undefined],
+  ['is fatal if the member has not served since that change', BOTH_EPOCHS, '100000003', 'ZK-VOLUME-072'],
+  ['is fatal if the record stops in the previous epoch', ['100000003'], '200000001', 'ZK-VOLUME-072'],
+])('a digest mismatch at the start of an epoch %s', async (_case, zxids, committed, code) => {
+  const reached = { zxids, consents: 0, ...(committed && { timeline: { committed, epochs: [] } }) };
+  expect(await diagnoseMismatch(2, { reached })).toBe(code);
+});
+
+it('a record without a timeline still counts after a start that never served', async () => {
+  const record = { reached: { zxids: BOTH_EPOCHS, consents: 0 }, consents: [] };
+  expect(await diagnoseMismatch(2, formatReach(readReach(record), record))).toBeUndefined();
 });
 
 /** The archive had the epochs 1 and 2, the restore began epoch 5, and the volume has since recorded only epoch 7. */

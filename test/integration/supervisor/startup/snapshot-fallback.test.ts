@@ -1,4 +1,7 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deleteHeaderlessLog } from '../../../../src/storage/io/read-data-files.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { detectLostTransactions } from '../../../../src/supervisor/startup/load-failure.ts';
@@ -105,6 +108,12 @@ it.each([
 const TORN_LOG = { 'log.100000001': WHOLE_LOG.subarray(0, -9) };
 const TRUNCATED = INTACT.subarray(0, 99);
 const UNFINISHED_GZIP = compressSnapshot(INTACT, '.gz').subarray(0, 40);
+const THREE_EPOCHS = {
+  ...AFTER_SYNC,
+  'log.300000001': encodeLog(buildTxns(3, 1, 3)),
+  acceptedEpoch: '3',
+  currentEpoch: '3',
+};
 const FIRST_EPOCH = { ...BEFORE_SYNC, acceptedEpoch: '1', currentEpoch: '1' };
 
 /** A volume whose state file is written by the supervisor's own code. The files stand in for the server. */
@@ -123,6 +132,7 @@ async function createRecordedVolume(initialFiles: Files) {
       const state = new MemberState(read());
       const scope = { log: { write() {} }, signal: new AbortController().signal };
       const stateFile = new StateFileWriter(state, settings as never, scope as never);
+      deleteHeaderlessLog(settings as never, state.volume.contents.listing.log);
       stateFile.recordStart();
       change(files);
       if (losesPower) return;
@@ -173,14 +183,12 @@ describe.each([
     });
   });
 
-  it('is still left to the digests after a start that ended before the data was loaded', async () => {
+  it.each<[string, Files]>([
+    ['', {}],
+    [', and deleted a log without a header', { 'log.300000004': Buffer.alloc(0) }],
+  ])('is still left to the digests after a start that never loaded the data%s', async (_case, files) => {
     const volume = await createStart();
-    volume.change({
-      ...AFTER_SYNC,
-      'log.300000001': encodeLog(buildTxns(3, 1, 3)),
-      acceptedEpoch: '3',
-      currentEpoch: '3',
-    });
+    volume.change({ ...THREE_EPOCHS, ...files });
     await volume.run();
     const errorLog = `First digest mismatch on txn: 7,1,${0x200000001},0,1\n`;
     expect((await detectLostTransactions(volume.read(), errorLog))?.code).toBe('ZK-VOLUME-072');
@@ -211,6 +219,19 @@ it.each<[string, Files, boolean]>([
   const volume = await createStoppedVolume();
   await volume.run(files, { losesPower });
   volume.change({ ...AFTER_SYNC, [SYNCED]: DAMAGED });
+  expect(await volume.isRefused()).toBe(true);
+});
+
+it.each<[string, Files, Files]>([
+  ['', {}, {}],
+  [' before a damaged snapshot', { 'snapshot.300000002': INTACT }, { 'snapshot.300000002': DAMAGED }],
+])('the loss of an epoch%s counts after a start that never served', async (_case, files, damage) => {
+  const volume = await createStoppedVolume();
+  volume.change({ ...THREE_EPOCHS, ...files });
+  await volume.run();
+  volume.change(damage);
+  expect(await volume.isRefused()).toBe(false);
+  rmSync(join(volume.read().volume.contents.listing.log.path, 'log.200000001'));
   expect(await volume.isRefused()).toBe(true);
 });
 
