@@ -19,7 +19,7 @@ it('crashing members are restored on their own volumes as the manual says, besid
     namespace,
     3,
     '--values=chart/values-production.yaml',
-    '--set=backup.keep=1',
+    '--set=backup.keep=1,backup.suspend=true',
   );
   const listClaims = () => namespace.kubectl('get', 'pvc', '--output=jsonpath={..uid}');
   const expectZnodes = async (names: string) => {

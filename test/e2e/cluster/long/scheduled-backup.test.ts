@@ -17,7 +17,9 @@ import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'];
 const CLAIM_FLAGS = `--pvc zk-backup --image ${IMAGE_NAME}-backup`;
-const PVC_FLAGS = [...CHART_FLAGS, '--set=backup.enabled=true'];
+/** The tests start each backup themselves. One from the schedule would add an archive, depending on the time of day. */
+const BACKUP_FLAG = '--set=backup.enabled=true,backup.suspend=true';
+const PVC_FLAGS = [...CHART_FLAGS, BACKUP_FLAG];
 
 function readJobLogs(namespace: Namespace): Promise<string> {
   return namespace.kubectl('logs', '--selector=app.kubernetes.io/name=zookeeper-backup', '--tail=-1');
@@ -144,7 +146,7 @@ it('if the Helm value restore.from names a missing archive, the members do not s
 it('the archives on a backup PVC from the previous chart version survive a `helm upgrade` that switches to remote storage, and a `helm rollback`', async () => {
   const namespace = await useNamespace('backup-upgrade');
   const single = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--set=replicaCount=1'];
-  const enabled = ['--reuse-values', '--set=backup.enabled=true', `--set=backup.image=${IMAGE_NAME}-backup`];
+  const enabled = ['--reuse-values', BACKUP_FLAG, `--set=backup.image=${IMAGE_NAME}-backup`];
   const previousChart = join(PREVIOUS_FILES, 'chart');
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   await namespace.helm('install', 'zk', previousChart, ...single);
