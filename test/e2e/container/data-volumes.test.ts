@@ -10,6 +10,7 @@ import {
   tryEngine,
   useContainerNetwork,
 } from '../../support/container-engine.ts';
+import { isLongTestRun } from '../../support/long.ts';
 
 const KUBERNETES_ENV = ['-e', 'KUBERNETES_SERVICE_HOST=192.0.2.1'];
 const STANDALONE_ENV = ['-e', 'ZK_REPLICAS=1'];
@@ -68,7 +69,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     return second;
   }
 
-  it.each([
+  const layouts: [string[], string[]][] = [
     [['/bitnami/zookeeper'], ['-e', 'ALLOW_ANONYMOUS_LOGIN=yes']],
     [['/bitnami'], [...STANDALONE_ENV, ...KUBERNETES_ENV]],
     [['/data', '/datalog'], []],
@@ -79,7 +80,8 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
       ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'],
       ['-e', 'ZOOKEEPER_CLIENT_PORT=2181'],
     ],
-  ])(
+  ];
+  it.each(isLongTestRun ? layouts : layouts.slice(0, 3))(
     'the data survives recreating the container if the volumes use the mount paths of other ZooKeeper images (paths: %j, flags: %j)',
     async (paths, flags) => {
       await expectDataToSurvive([...mountNewVolumes(...paths), ...flags]);

@@ -8,6 +8,7 @@ import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/manifest/objects/objects.ts';
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { CHART_PATH, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
+import { isLongTestRun } from '../../support/long.ts';
 import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
@@ -25,6 +26,10 @@ beforeAll(() => {
   }
 });
 afterAll(() => rmSync(releasesDir, { recursive: true, force: true }));
+
+/** CI compares with the oldest and the latest release, so that its time does not grow with each release. */
+const sample = (commits: readonly string[]) =>
+  commits.filter((_, index) => isLongTestRun || index === 0 || index === commits.length - 1);
 
 const findStatefulSet = (objects: readonly KubernetesObject[]) =>
   objects.find(({ kind }) => kind === 'StatefulSet') as KubernetesObject;
@@ -159,7 +164,8 @@ describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the r
     );
     expect(releases).not.toEqual([]);
     const current = buildOverlay(overlay, KUBERNETES_MANIFESTS_DIR);
-    for (const commit of releases) expectCompatible(commit, buildOverlay(overlay, locate(commit)), current);
+    for (const commit of sample(releases))
+      expectCompatible(commit, buildOverlay(overlay, locate(commit)), current);
   });
 });
 
@@ -206,7 +212,7 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
     ],
   ])('%s', async (_, values, commits = listReleasesSince('081c2795')) => {
     const current = await render(values, CHART_PATH);
-    for (const commit of commits)
+    for (const commit of sample(commits))
       expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
   });
 

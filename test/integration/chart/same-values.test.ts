@@ -10,11 +10,13 @@ import {
   HELM_PATH,
   tryRenderChart,
 } from '../../support/helm.ts';
+import { isLongTestRun } from '../../support/long.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 import { KUBECTL_PATH, kustomize, useApiServer } from './rendered.ts';
 
 const HELM_3_PATH = fetchToolOrSkip('helm3');
+const VALUE_SETS = CHART_VALUE_SETS.filter((_, index) => isLongTestRun || index % 4 === 0);
 const EVERY_HOOK = {
   managedUpgrades: { enabled: true },
   persistentVolumeClaimRetentionPolicy: { enabled: true, whenScaled: 'Delete' },
@@ -27,7 +29,7 @@ describe.skipIf([HELM_PATH, HELM_3_PATH, KUBECTL_PATH].includes(''))(
   'the objects and hooks of a release',
   () => {
     it.each([
-      ...CHART_VALUE_SETS.map(({ name, values }) => ({ name, values, helmPath: HELM_PATH })),
+      ...VALUE_SETS.map(({ name, values }) => ({ name, values, helmPath: HELM_PATH })),
       { name: 'every hook', values: EVERY_HOOK, helmPath: HELM_PATH },
       { name: 'every hook, in Helm 3', values: EVERY_HOOK, helmPath: HELM_3_PATH },
     ])(
