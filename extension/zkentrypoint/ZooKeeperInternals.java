@@ -28,6 +28,10 @@ final class ZooKeeperInternals {
   /** The archives through which the leader exchanges packets with one learner. */
   private static final String HANDLER_INPUT = "ia";
   private static final String HANDLER_OUTPUT = "oa";
+  /** The paths of the znodes that ZooKeeper deletes by itself, in DataTree. */
+  private static final String EPHEMERALS = "ephemerals";
+  private static final String CONTAINERS = "containers";
+  private static final String TTLS = "ttls";
 
   private ZooKeeperInternals() {}
 
@@ -36,6 +40,15 @@ final class ZooKeeperInternals {
     Learner.class.getDeclaredField(LEARNER_INPUT);
     LearnerHandler.class.getDeclaredField(HANDLER_INPUT);
     LearnerHandler.class.getDeclaredField(HANDLER_OUTPUT);
+    DataTree.class.getDeclaredField(EPHEMERALS);
+    DataTree.class.getDeclaredField(CONTAINERS);
+    DataTree.class.getDeclaredField(TTLS);
+  }
+
+  static void forgetExpiringZnodes(DataTree tree) {
+    ((Map<?, ?>) readChecked(DataTree.class, EPHEMERALS, tree)).clear();
+    ((Collection<?>) readChecked(DataTree.class, CONTAINERS, tree)).clear();
+    ((Collection<?>) readChecked(DataTree.class, TTLS, tree)).clear();
   }
 
   // ZooKeeper passes no packet to a method that can be overridden, so Ping wraps these archives.

@@ -103,7 +103,10 @@ async function findOutcome(member: LocalMember, others: readonly LocalMember[], 
   await expect.poll(async () => member.pid === undefined || (await member.querySrvr()).serving).toBe(true);
   if (member.pid === undefined)
     return /ZK-VOLUME-0(05|51|54)/.test(member.readLog().slice(logOffset)) ? 'refused' : member.readLogTail();
-  for (const path of paths) if ((await read(member, path)) !== VALUE) return `serves without ${path}`;
+  for (const path of paths) {
+    const value = await read(member, path);
+    if (value !== VALUE) return `serves ${value.slice(0, 20)} for ${path}`;
+  }
   return 'serves everything';
 }
 

@@ -1,6 +1,7 @@
 /** ZooKeeper silently loads an older snapshot if it cannot read the newer ones. It may then vote only with complete logs. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { STATE_FILE_NAME } from '../../../src/storage/state-file.ts';
@@ -13,6 +14,7 @@ import {
   getTestJavaHome,
   getTestZooKeeperHome,
   getTestZooKeeperVersion,
+  restartMemberAndWait,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -134,3 +136,44 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('damaged
     },
   );
 });
+
+describe.runIf(existsSync(`${getTestZooKeeperHome()}/extension/zk-entrypoint.jar`))(
+  'a snapshot that fails its checksum',
+  () => {
+    /** The position of ephemeralOwner in the stat that follows the value and the ACL id of a znode. */
+    const OWNER_OFFSET = 52;
+
+    it('does not make a leader with the extension delete persistent znodes', async () => {
+      const launch = createEntrypointLaunch({
+        ZK_MEMBERSHIP: 'dynamic',
+        JVMFLAGS: '-Dznode.container.checkIntervalMs=50 -Dznode.container.maxNeverUsedIntervalMs=1',
+      });
+      const ensemble = await startMembers({ size: 1, launch });
+      onTestFinished(() => ensemble.close());
+      const [member] = ensemble.members;
+      const owners = { ephemeral: 1n, container: 1n << 63n };
+      for (const name of Object.keys(owners)) await write(member, `/${name}`, `acknowledged ${name}`);
+      // Without the extension, every start writes a snapshot.
+      await stop(member);
+      member.start({ env: { ZK_EXTENSION: 'false' } });
+      await waitForServingMembers(member);
+      await stop(member);
+
+      const [snapshot = ''] = listSnapshotsSinceSync(member);
+      const bytes = readFileSync(snapshot);
+      for (const [name, owner] of Object.entries(owners)) {
+        const value = `acknowledged ${name}`;
+        bytes.writeBigUInt64BE(owner, bytes.indexOf(value) + value.length + OWNER_OFFSET);
+      }
+      writeFileSync(snapshot, bytes);
+
+      member.start();
+      await waitForServingMembers(member);
+      // Give ZooKeeper the chance to delete empty containers.
+      await setTimeout(1_000);
+      await restartMemberAndWait(member);
+      for (const name of Object.keys(owners))
+        expect.soft(await read(member, `/${name}`)).toBe(`acknowledged ${name}`);
+    });
+  },
+);
