@@ -49,7 +49,7 @@ class TolerantTree extends DataTree {
   @Override
   public void deserialize(InputArchive snapshot, String tag) throws IOException {
     danglingPaths.clear();
-    // ZooKeeper keeps those of a corrupt snapshot that it has tried first, and would delete persistent znodes.
+    // A corrupt snapshot that was tried first may have listed persistent znodes as ephemeral, which would delete them.
     ZooKeeperInternals.forgetExpiringZnodes(this);
     super.deserialize(watchZnodes(snapshot), tag);
     // NO_ACCESS may get one of the missing ids. Each setACL then releases a reference to it that was never counted.
