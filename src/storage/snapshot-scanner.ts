@@ -127,13 +127,21 @@ export class SnapshotScanner {
     return !this.#treeParser.isComplete && this.#hasValidSeal();
   }
 
-  /** See SnapStream.checkSealIntegrity. */
-  #hasValidSeal(): boolean {
+  /** Call this instead of `end` to find out whether a checksum confirms the znodes, whatever follows them. */
+  hasSealedTree(): boolean {
+    const { isComplete, sealOffset } = this.#treeParser;
+    return this.#hasValidSeal(isComplete ? sealOffset + SEAL_BYTES : this.#receivedBytes);
+  }
+
+  /** Checks the seal that ends at the position `end` of the snapshot (SnapStream.checkSealIntegrity). */
+  #hasValidSeal(end = this.#receivedBytes): boolean {
     const tail = this.#tail;
-    if (this.#receivedBytes < FILE_HEADER_BYTES + SEAL_BYTES || !endsWithSlash(tail, tail.length))
-      return false;
-    const sealOffset = tail.length - SEAL_BYTES;
-    return this.#checksum.add(tail, 0, sealOffset).value === toDataView(tail).getBigInt64(sealOffset);
+    const sealOffset = tail.length - (this.#receivedBytes - end) - SEAL_BYTES;
+    if (end < FILE_HEADER_BYTES + SEAL_BYTES || sealOffset < 0) return false;
+    return (
+      endsWithSlash(tail, sealOffset + SEAL_BYTES) &&
+      this.#checksum.add(tail, 0, sealOffset).value === toDataView(tail).getBigInt64(sealOffset)
+    );
   }
 }
 
@@ -250,7 +258,6 @@ class DataTreeParser {
   readonly #danglingAcls: DanglingAcl[] = [];
   /** The position of `#bytes` in the snapshot. */
   #windowOffset = 0;
-  #sealOffset = 0;
   /** The path of the current znode is a range of `#bytes`, or a copy once those are gone. */
   #pathStart = 0;
   #pathEnd = 0;
@@ -269,6 +276,8 @@ class DataTreeParser {
   bytesAfterEnd = 0;
   /** True once the tree has ended with its marker and a seal, as FileSnap.deserialize requires. */
   isComplete = false;
+  /** The position of that seal in the snapshot. */
+  sealOffset = 0;
 
   constructor(ignoreTimesAfterMs: number, visitor: ZnodeVisitor | undefined) {
     this.#ignoreTimesAfterMs = ignoreTimesAfterMs;
@@ -313,7 +322,7 @@ class DataTreeParser {
         danglingAcls: {
           znodes: this.#danglingAcls,
           table: this.#aclTable,
-          sealOffsets: listSealOffsets(this.#sealOffset, totalBytes),
+          sealOffsets: listSealOffsets(this.sealOffset, totalBytes),
         },
       }),
     };
@@ -372,7 +381,7 @@ class DataTreeParser {
         return ACL_ID_AND_STAT_BYTES;
       case 'seal':
         if (availableBytes < SEAL_BYTES) return undefined;
-        this.#sealOffset = this.#windowOffset + offset;
+        this.sealOffset = this.#windowOffset + offset;
         this.isComplete = endsWithSlash(this.#bytes, offset + SEAL_BYTES);
         this.#nextPart = 'done';
         return undefined;

@@ -81,6 +81,8 @@ export interface Observation {
   readonly desiredEnsemble?: Ensemble | undefined;
   /** True if the JVM could not load the Java extension, and has started ZooKeeper without it. */
   readonly hasExtensionFailed?: boolean;
+  /** The snapshot that a server without the extension will load. The extension reports a fallback itself. */
+  readonly expectedSnapshotZxid?: bigint | undefined;
   /** See `MemberStatus.hasServed`. */
   readonly hasServed?: boolean;
   /** See `MemberStatus.loggedEpochEnds`. It is set when the volume gets a snapshot, or its logs are moved aside. */

@@ -11,7 +11,7 @@ import { selectLogsAfterSnapshot } from '../recovery-chain.ts';
 import type { DanglingAcls } from '../snapshot-scanner.ts';
 import { hasValidChecksum } from '../txn-log.ts';
 import { readTxnLog } from './read-data-files.ts';
-import { openDecompressor, SNAPPY_HEADER, scanSnapshot, summarizeSnapshotFile } from './scan-snapshot.ts';
+import { type IntactSnapshot, openDecompressor, SNAPPY_HEADER, scanSnapshot } from './scan-snapshot.ts';
 
 /** ZooKeeper would load a file whose name begins like that of a snapshot. */
 const TEMPORARY_NAME = 'zk-entrypoint.repaired-snapshot';
@@ -22,24 +22,22 @@ const SNAPPY_BLOCK_BYTES = 32_768;
  * (TolerantTree). No server may be using the volume. Returns a log message if it has changed the snapshot.
  * @throws the error of a system call, after which the snapshot is as it was
  */
-export async function repairDanglingAcls(listing: VolumeListing): Promise<string | undefined> {
-  const { data, log } = listing;
+export async function repairDanglingAcls(
+  { data, log }: VolumeListing,
+  snapshot: IntactSnapshot | undefined,
+): Promise<string | undefined> {
   await promises.rm(join(data.path, TEMPORARY_NAME), { force: true });
-  for (const file of data.snapshots) {
-    const summary = await summarizeSnapshotFile(data.path, file);
-    if (summary === undefined) continue;
-    const dangling = summary.danglingAcls;
-    if (dangling === undefined) return undefined;
-    const resolver = new AclResolver(file.zxid, dangling);
-    for (const { name } of selectLogsAfterSnapshot(log.logs, file.zxid).toReversed())
-      readTxnLog(join(log.path, name), (record) => {
-        if (hasValidChecksum(record)) resolver.addTransaction(record);
-      });
-    await replaceSnapshot(data.path, file, dangling, resolver);
-    const loss = resolver.describeLoss();
-    return `${file.name} lacked the ACL of ${pluralize(dangling.znodes.length, 'znode')} (ZOOKEEPER-4689), and was completed from the transaction log${loss ? `; however, ${loss}` : ''}`;
-  }
-  return undefined;
+  const dangling = snapshot?.summary.danglingAcls;
+  if (snapshot === undefined || dangling === undefined) return undefined;
+  const { file } = snapshot;
+  const resolver = new AclResolver(file.zxid, dangling);
+  for (const { name } of selectLogsAfterSnapshot(log.logs, file.zxid).toReversed())
+    readTxnLog(join(log.path, name), (record) => {
+      if (hasValidChecksum(record)) resolver.addTransaction(record);
+    });
+  await replaceSnapshot(data.path, file, dangling, resolver);
+  const loss = resolver.describeLoss();
+  return `${file.name} lacked the ACL of ${pluralize(dangling.znodes.length, 'znode')} (ZOOKEEPER-4689), and was completed from the transaction log${loss ? `; however, ${loss}` : ''}`;
 }
 
 async function replaceSnapshot(

@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib';
 import { uncompress } from 'snappyjs';
 import { readChunksAsync } from '../../platform/fs/read-async.ts';
 import { ByteWindow, toDataView } from '../../util/byte-window.ts';
-import type { DataFile } from '../data-files.ts';
+import type { DataDirListing, DataFile } from '../data-files.ts';
 import { SnapshotScanner, type SnapshotSummary, type ZnodeVisitor } from '../snapshot-scanner.ts';
 
 /**
@@ -82,6 +82,23 @@ export async function summarizeSnapshotFile(
   } catch {
     return undefined;
   }
+}
+
+export interface IntactSnapshot {
+  readonly file: DataFile;
+  readonly summary: SnapshotSummary;
+}
+
+/** Finds the newest snapshot that has a correct checksum, and no znode above `maxRecordBytes` (jute.maxbuffer). */
+export async function findIntactSnapshot(
+  { path, snapshots }: DataDirListing,
+  maxRecordBytes = Number.POSITIVE_INFINITY,
+): Promise<IntactSnapshot | undefined> {
+  for (const file of snapshots) {
+    const summary = await summarizeSnapshotFile(path, file);
+    if (summary !== undefined && summary.largestZnodeBytes <= maxRecordBytes) return { file, summary };
+  }
+  return undefined;
 }
 
 function openGzipSink<Result>(scanner: UncompressedSink<Result>): SnapshotSink<Result> {

@@ -15,7 +15,9 @@ const COMPRESSION_RATIO = 4;
 /** Lists the newest snapshots in a data directory with their file sizes. A file that cannot be read has size 0. */
 export function listSnapshotSizes(dataDir: string) {
   const { path, snapshots } = listDataDir(dataDir);
+  // The extension of a hidden snapshot does not name its format (see corrupt-snapshots.ts).
   return snapshots
+    .filter(({ name }) => !name.includes('.corrupt'))
     .slice(0, MEASURED_SNAPSHOT_COUNT)
     .map((file) => ({ ...file, bytes: tryOrUndefined(() => statSync(join(path, file.name)).size) ?? 0 }));
 }

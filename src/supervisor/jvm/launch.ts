@@ -33,10 +33,11 @@ import type { BackgroundTasks } from '../tasks/background-tasks.ts';
 import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
+import { prepareSnapshots } from './prepare-snapshots.ts';
 import { startJvm } from './spawn.ts';
 
 /**
- * Writes all files that the server needs, ending with the state file. Nothing is written if the startup was canceled.
+ * Writes all files that the server needs, including the state file. Nothing is written if the startup was canceled.
  * If a TLS certificate is unusable, the error is reported and nothing is written either.
  * @throws WriteFailure
  */
@@ -53,7 +54,6 @@ export async function writeStartupFiles(
     if (!tlsWriter.writeInitialStores()) return;
     tasks.startTlsReload(tlsWriter);
   }
-  if (config.input.extension?.jar === undefined && !signal.aborted) await completeSnapshot(context);
   if (signal.aborted) return;
   cleanUpDataFiles(context);
   cleanUpDynamicConfig(context);
@@ -63,18 +63,8 @@ export async function writeStartupFiles(
   if (previousRun !== undefined && wasOomKilled(previousRun, readOomKillBaseline()))
     findingStore.report([createOomKillFinding(config, previousRun)]);
   stateFile.recordStart();
-}
-
-/** Adds the ACLs that the snapshot lacks. If that fails, the server may still be able to load it. */
-async function completeSnapshot({ log, state }: MemberContext): Promise<void> {
-  const { listing, unusableSnapshots } = state.volume.contents;
-  const snapshots = listing.data.snapshots.filter(({ name }) => !unusableSnapshots.includes(name));
-  if (snapshots.length === 0) return;
-  const { repairDanglingAcls } = await import('../../storage/io/repair-acls.ts');
-  const message = await repairDanglingAcls({ ...listing, data: { ...listing.data, snapshots } }).catch(
-    (error: Error) => `the snapshot lacks ACLs (ZOOKEEPER-4689), and they cannot be added: ${error.message}`,
-  );
-  if (message !== undefined) log.write('warn', message);
+  // A new record must begin at the newest snapshot, even if this step hides it (see `findRecordStart`).
+  if (config.input.extension?.jar === undefined) await prepareSnapshots(context);
 }
 
 /**

@@ -32,7 +32,7 @@ export interface Jvm {
   /** Resolves with the exit of the JVM, or with the reason why it could not be started. Never rejects. */
   readonly exited: Promise<JvmExit | ExitReason>;
   /** Sends a signal to the JVM only, not to its process group. */
-  send(signal: 'SIGTERM' | 'SIGQUIT'): void;
+  send(signal: 'SIGTERM' | 'SIGQUIT' | 'SIGSTOP' | 'SIGCONT'): void;
   /** Sends SIGKILL to every remaining process in the JVM's process group. */
   killGroup(): void;
   /** Asks the Java extension to give up the leadership. */

@@ -11,14 +11,14 @@ import { findHighestEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
-import { listServedEpochs } from '../../storage/reach.ts';
+import { listServedEpochs, readReach } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
 import { hasValidChecksum } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation, VolumeState } from '../observation.ts';
 
 /**
  * Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. The third
@@ -63,29 +63,40 @@ function hasIntactRecord(path: string, length: number): boolean {
  * Detects that ZooKeeper lost transactions while it loaded its data. It keeps running in that case, but logs a digest
  * mismatch (DataTree.compareDigest) before it votes. A mismatch alone proves nothing, because a snapshot from a SNAP sync
  * under writes causes one too. It counts where the startup checks are blind: at the start of an epoch.
+ * `loadedZxid` names the loaded snapshot after a fallback.
  */
 export async function detectLostTransactions(
-  observation: Observation,
+  { volume }: Pick<Observation, 'volume'>,
   errorLog: string,
+  loadedZxid?: bigint,
 ): Promise<Finding | undefined> {
-  const [, zxid] = DIGEST_MISMATCH_PATTERN.exec(errorLog) ?? [];
-  return zxid === undefined ? undefined : checkEpochStart(observation, BigInt(zxid));
+  // After a reload, the log may still have the mismatch of an earlier load.
+  const [, zxid] = [...errorLog.matchAll(new RegExp(DIGEST_MISMATCH_PATTERN, 'gm'))].at(-1) ?? [];
+  if (zxid === undefined) return undefined;
+  const { data } = volume.contents.listing;
+  const snapshots = data.snapshots.filter((file) => file.zxid <= (loadedZxid ?? file.zxid));
+  const snapshot = findNewestCompleteSnapshot({ ...data, snapshots })?.file;
+  return snapshot && checkEpochStart(volume, snapshot, BigInt(zxid));
 }
 
 /** Reports a first digest mismatch at `zxid` if it shows that the transactions before an epoch are missing. */
-async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<Finding | undefined> {
+async function checkEpochStart(
+  volume: VolumeState,
+  snapshot: DataFile,
+  zxid: bigint,
+): Promise<Finding | undefined> {
   const { listing, epochs } = volume.contents;
   const epoch = epochOfZxid(zxid);
-  const snapshot = findNewestCompleteSnapshot(listing.data)?.file;
   // An epoch that the volume did not have at startup belongs to a sync, not to the load.
   const isInLoad = epoch <= findHighestEpoch(epochs, listing);
-  if (!isEpochStart(zxid - 1n) || !isInLoad || snapshot === undefined || epochOfZxid(snapshot.zxid) >= epoch)
-    return undefined;
+  if (!isEpochStart(zxid - 1n) || !isInLoad || epochOfZxid(snapshot.zxid) >= epoch) return undefined;
   // If the recorded reach covers this change of epoch, the logs are complete, and the leader's digest is the wrong one.
+  // A fallback can replay logs from before the record began, which nothing has verified.
+  const { recordedFrom = 0n } = readReach(volume.stateData);
   // Restored data has no reach yet, but its archive was verified against that of its source.
   const restore = volume.stateData?.restore;
   const recordedEpochs = [
-    ...listServedEpochs(volume.stateData),
+    ...(zxid > recordedFrom ? listServedEpochs(volume.stateData) : []),
     ...((restore && epoch <= restore.epoch && restore.verifiedEpochs) || []).map(BigInt),
   ];
   // A record that stops in the previous epoch does not show where that epoch ended.

@@ -15,14 +15,18 @@ import {
   isLostEnd,
 } from '../../storage/snapshot-findings.ts';
 import { isSoleMember, type Observation } from '../observation.ts';
-import { summarizeSnapshot } from './load-failure.ts';
+import { detectLostTransactions, summarizeSnapshot } from './load-failure.ts';
 
 type MemberVolume = Pick<Observation, 'member' | 'volume'>;
 
-/** Reports a gap in the logs after the snapshot `loadedZxid`, to which ZooKeeper falls back. */
+/**
+ * Reports a gap in the logs after the snapshot `loadedZxid`, to which ZooKeeper falls back. If it has already replayed
+ * them, `errorLog` can reveal a gap that the files do not show.
+ */
 export async function checkFallback(
   { member, volume }: MemberVolume,
   loadedZxid: bigint,
+  errorLog = '',
 ): Promise<Finding | undefined> {
   const { listing } = volume.contents;
   const skipped = findNewestCompleteSnapshot(listing.data)?.file;
@@ -32,7 +36,7 @@ export async function checkFallback(
     ...readReach(volume.stateData),
     recordedFrom,
   });
-  if (gap === undefined) return undefined;
+  if (gap === undefined) return detectLostTransactions({ volume }, errorLog, loadedZxid);
   if (skipped === undefined || skipped.zxid <= loadedZxid) return createGapFinding(listing, gap);
   const summary = await summarizeSnapshot(listing.data, skipped);
   return summary === undefined
@@ -50,13 +54,11 @@ export async function predictFallback(observation: MemberVolume): Promise<Findin
   // The volume checks have covered the logs after this snapshot.
   const newest = findNewestCompleteSnapshot(listing.data)?.file;
   const { snapshots } = listing.data;
-  if (newest === undefined || newest === snapshots.at(-1)) return undefined;
-  const maxRecordBytes = getMaxRecordBytes(observation.member.config.input);
-  for (const file of snapshots.slice(snapshots.indexOf(newest))) {
-    const summary = await summarizeSnapshot(listing.data, file);
-    const isReadable = summary !== undefined && summary.largestZnodeBytes <= maxRecordBytes;
-    if (isReadable || file === snapshots.at(-1))
-      return file === newest ? undefined : checkFallback(observation, file.zxid);
-  }
-  return undefined;
+  const oldest = snapshots.at(-1);
+  if (newest === undefined || oldest === undefined || newest === oldest) return undefined;
+  const { findIntactSnapshot } = await import('../../storage/io/scan-snapshot.ts');
+  const candidates = { ...listing.data, snapshots: snapshots.slice(snapshots.indexOf(newest)) };
+  const intact = await findIntactSnapshot(candidates, getMaxRecordBytes(observation.member.config.input));
+  const file = intact?.file ?? oldest;
+  return file === newest ? undefined : checkFallback(observation, file.zxid);
 }

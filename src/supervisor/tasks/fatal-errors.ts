@@ -13,6 +13,7 @@ import {
   MAIN_THREAD_DIED_PATTERN,
 } from '../diagnosis/zookeeper-errors.ts';
 import { ErrorLog } from '../jvm/error-log.ts';
+import { prepareSnapshots } from '../jvm/prepare-snapshots.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
 import { readVolumeState } from '../observation.ts';
 import { DIGEST_MISMATCH_PATTERN, detectLostTransactions } from '../startup/load-failure.ts';
@@ -31,12 +32,14 @@ const MAX_STDERR_LENGTH = 16_384;
  */
 const MAIN_THREAD_GRACE_MS = 1_000;
 
+type MonitorContext = Pick<MemberContext, 'lockedVolume' | 'log' | 'signal' | 'state'>;
+
 /**
  * Watches ZooKeeper's errors, and kills the server after an error that makes it unsafe or useless to keep running. The
  * error is kept, so that the exit message can name the cause.
  */
 export class FatalErrorMonitor {
-  readonly #context: Pick<MemberContext, 'log' | 'signal' | 'state'>;
+  readonly #context: MonitorContext;
   readonly #lifecycle: Pick<Lifecycle, 'jvm' | 'phase'>;
   #stderrTail = '';
   #fatalLine: string | undefined;
@@ -47,10 +50,7 @@ export class FatalErrorMonitor {
   #isFallbackUnconfirmed = false;
   #errorLog: ErrorLog | undefined;
 
-  constructor(
-    context: Pick<MemberContext, 'log' | 'signal' | 'state'>,
-    lifecycle: Pick<Lifecycle, 'jvm' | 'phase'>,
-  ) {
+  constructor(context: MonitorContext, lifecycle: Pick<Lifecycle, 'jvm' | 'phase'>) {
     this.#context = context;
     this.#lifecycle = lifecycle;
   }
@@ -82,17 +82,21 @@ export class FatalErrorMonitor {
 
   /** Answers the Java extension (see `FallbackHandler`). The server exits after a no. */
   async mayFallBack(loadedZxid: bigint | undefined): Promise<boolean> {
-    const { log, state } = this.#context;
+    const { log, signal, state } = this.#context;
     this.#isFallbackUnconfirmed = true;
     try {
       // ZooKeeper also reloads its data after a failed or truncating sync, when the files are no longer those of the start.
       const current = { member: state.member, volume: readVolumeState(state.member) };
       const finding = await (loadedZxid === undefined
         ? predictFallback(current)
-        : checkFallback(current, loadedZxid));
+        : checkFallback(current, loadedZxid, this.readErrorLog()));
       this.#loadFailure ??= finding;
-      this.#isFallbackUnconfirmed = finding !== undefined;
-      return finding === undefined;
+      if (finding !== undefined) return false;
+      if (loadedZxid === undefined) await prepareSnapshots(this.#context);
+      // An exiting supervisor leaves the snapshots as they are.
+      if (signal.aborted) return false;
+      this.#isFallbackUnconfirmed = false;
+      return true;
     } catch (error) {
       log.write('error', `cannot check whether ZooKeeper has loaded all its data: ${getErrorMessage(error)}`);
       return false;
@@ -169,10 +173,18 @@ export class FatalErrorMonitor {
   async #killIfTransactionsWereLost(errorLog: string): Promise<void> {
     if (this.#hasSeenDigestMismatch || !DIGEST_MISMATCH_PATTERN.test(errorLog)) return;
     this.#hasSeenDigestMismatch = true;
-    const finding = await detectLostTransactions(this.#context.state.observation, errorLog);
-    if (finding === undefined) return;
-    this.#loadFailure ??= finding;
-    this.#lifecycle.jvm?.killGroup();
+    const { jvm } = this.#lifecycle;
+    // The check may read a whole snapshot, which takes longer than an election.
+    jvm?.send('SIGSTOP');
+    try {
+      const { observation } = this.#context.state;
+      const finding = await detectLostTransactions(observation, errorLog, observation.expectedSnapshotZxid);
+      if (finding === undefined) return;
+      this.#loadFailure ??= finding;
+      jvm?.killGroup();
+    } finally {
+      jvm?.send('SIGCONT');
+    }
   }
 
   /** Kills the server, unless it has already been killed or is shutting down. */

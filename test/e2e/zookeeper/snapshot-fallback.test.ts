@@ -1,13 +1,21 @@
 /** ZooKeeper silently loads an older snapshot if it cannot read the newer ones. It may then vote only with complete logs. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { STATE_FILE_NAME } from '../../../src/storage/state-file.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { listMemberSnapshots, read, stop, write } from '../../support/local-ensemble/member-actions.ts';
+import {
+  getStateFilePath,
+  listMemberSnapshots,
+  read,
+  readMemberStateFile,
+  stop,
+  write,
+  writeToLog,
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import {
   createEntrypointLaunch,
@@ -23,6 +31,8 @@ import { createTempDirectory } from '../../support/run-program.ts';
 
 /** ZooKeeper logs this before it sends its first vote (FastLeaderElection.lookForLeader). */
 const ELECTION = 'New election';
+const EXTENSION_JAR = 'extension/zk-entrypoint.jar';
+const HAS_EXTENSION = existsSync(`${getTestZooKeeperHome()}/${EXTENSION_JAR}`);
 
 /** Damages an intact snapshot, or repairs one that it has damaged. */
 function flipBit(path: string): void {
@@ -78,8 +88,7 @@ function listSnapshotsSinceSync({ directory }: LocalMember): string[] {
 
 /** Returns the variables of an installation whose extension fails only once the JVM runs, if there is an extension. */
 function listBrokenInstallations(): Record<string, string>[] {
-  const jar = 'extension/zk-entrypoint.jar';
-  if (!existsSync(`${getTestZooKeeperHome()}/${jar}`)) return [];
+  if (!HAS_EXTENSION) return [];
   const home = `${createTempDirectory()}/zookeeper`;
   cpSync(getTestZooKeeperHome(), home, {
     recursive: true,
@@ -87,8 +96,8 @@ function listBrokenInstallations(): Record<string, string>[] {
     filter: (path) => !path.endsWith('.jsa'),
   });
   const script = `mkdir zkentrypoint; echo invalid >zkentrypoint/TrackedDatabase.class
-    '${getTestJavaHome()}/bin/java' -m jdk.jartool/sun.tools.jar.Main uf ${jar} zkentrypoint
-    sha256sum lib/zookeeper-3*.jar ${jar} >extension/SHA256SUMS`;
+    '${getTestJavaHome()}/bin/java' -m jdk.jartool/sun.tools.jar.Main uf ${EXTENSION_JAR} zkentrypoint
+    sha256sum lib/zookeeper-3*.jar ${EXTENSION_JAR} >extension/SHA256SUMS`;
   execFileSync('sh', ['-ec', script], { cwd: home });
   return [{ ZK_HOME: home }];
 }
@@ -137,43 +146,92 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('damaged
   );
 });
 
-describe.runIf(existsSync(`${getTestZooKeeperHome()}/extension/zk-entrypoint.jar`))(
-  'a snapshot that fails its checksum',
-  () => {
-    /** The position of ephemeralOwner in the stat that follows the value and the ACL id of a znode. */
-    const OWNER_OFFSET = 52;
+async function startSingleMember(env: Record<string, string>): Promise<LocalMember> {
+  const ensemble = await startMembers({ size: 1, launch: createEntrypointLaunch(env) });
+  onTestFinished(() => ensemble.close());
+  return ensemble.members[0];
+}
 
-    it('does not make a leader with the extension delete persistent znodes', async () => {
-      const launch = createEntrypointLaunch({
-        ZK_MEMBERSHIP: 'dynamic',
-        JVMFLAGS: '-Dznode.container.checkIntervalMs=50 -Dznode.container.maxNeverUsedIntervalMs=1',
-      });
-      const ensemble = await startMembers({ size: 1, launch });
-      onTestFinished(() => ensemble.close());
-      const [member] = ensemble.members;
-      const owners = { ephemeral: 1n, container: 1n << 63n };
-      for (const name of Object.keys(owners)) await write(member, `/${name}`, `acknowledged ${name}`);
-      // Without the extension, every start writes a snapshot.
-      await stop(member);
-      member.start({ env: { ZK_EXTENSION: 'false' } });
-      await waitForServingMembers(member);
-      await stop(member);
+/** Without the extension, every start writes a snapshot. Returns its path. */
+async function restartWithSnapshot(member: LocalMember): Promise<string> {
+  await stop(member);
+  member.start({ env: { ZK_EXTENSION: 'false' } });
+  await waitForServingMembers(member);
+  const { path, snapshots } = listDataDir(`${member.directory}/data`);
+  return `${path}/${snapshots[0]?.name}`;
+}
 
-      const [snapshot = ''] = listSnapshotsSinceSync(member);
-      const bytes = readFileSync(snapshot);
-      for (const [name, owner] of Object.entries(owners)) {
-        const value = `acknowledged ${name}`;
-        bytes.writeBigUInt64BE(owner, bytes.indexOf(value) + value.length + OWNER_OFFSET);
-      }
-      writeFileSync(snapshot, bytes);
+describe.runIf(HAS_EXTENSION)('a snapshot that fails its checksum', () => {
+  /** The position of ephemeralOwner in the stat that follows the value and the ACL id of a znode. */
+  const OWNER_OFFSET = 52;
 
-      member.start();
-      await waitForServingMembers(member);
-      // Give ZooKeeper the chance to delete empty containers.
-      await setTimeout(1_000);
-      await restartMemberAndWait(member);
-      for (const name of Object.keys(owners))
-        expect.soft(await read(member, `/${name}`)).toBe(`acknowledged ${name}`);
+  it.each([
+    ['a leader with the extension', 'dynamic', () => ({})],
+    ['a leader whose extension fails to load', 'dynamic', () => ({ ...listBrokenInstallations()[0] })],
+    ['a standalone server', 'static', () => ({})],
+  ])('does not make %s delete persistent znodes', async (_server, membership, createVariables) => {
+    const member = await startSingleMember({
+      ZK_MEMBERSHIP: membership,
+      JVMFLAGS: '-Dznode.container.checkIntervalMs=50 -Dznode.container.maxNeverUsedIntervalMs=1',
     });
-  },
-);
+    const owners = { ephemeral: 1n, container: 1n << 63n };
+    for (const name of Object.keys(owners)) await write(member, `/${name}`, `acknowledged ${name}`);
+    const snapshot = await restartWithSnapshot(member);
+    await stop(member);
+
+    const bytes = readFileSync(snapshot);
+    for (const [name, owner] of Object.entries(owners)) {
+      const value = `acknowledged ${name}`;
+      bytes.writeBigUInt64BE(owner, bytes.indexOf(value) + value.length + OWNER_OFFSET);
+    }
+    writeFileSync(snapshot, bytes);
+
+    member.start({ env: createVariables() });
+    await waitForServingMembers(member);
+    // Give ZooKeeper the chance to delete empty containers.
+    await setTimeout(1_000);
+    await restartMemberAndWait(member);
+    for (const name of Object.keys(owners))
+      expect.soft(await read(member, `/${name}`)).toBe(`acknowledged ${name}`);
+  });
+
+  it('is kept, and stops a member whose log of an epoch was lost before its record began', async () => {
+    const member = await startSingleMember({ ZK_MEMBERSHIP: 'dynamic', ZK_LOG_LEVEL: 'INFO' });
+    await write(member, '/early', 'acknowledged write');
+    await restartWithSnapshot(member);
+    const lostLog = await writeToLog(member, '/lost');
+    const lostSnapshot = await restartWithSnapshot(member);
+    await write(member, '/late', 'kept');
+    const snapshot = await restartWithSnapshot(member);
+    await stop(member);
+    for (const path of [lostLog, lostSnapshot]) rmSync(path);
+    flipBit(snapshot);
+    const corruptBytes = readFileSync(snapshot);
+
+    // The last two starts find the snapshot already renamed.
+    for (const extension of ['true', 'false', 'false', 'true']) {
+      // This is the record of an earlier version, after another image has lost the log. It does not say where it began.
+      const { begun, ...state } = readMemberStateFile(member);
+      if (existsSync(snapshot)) {
+        const reached = {
+          ...state.reached,
+          zxids: state.reached.zxids.filter((zxid: string) => !/^2.{8}$/.test(zxid)),
+        };
+        writeFileSync(
+          getStateFilePath(member),
+          JSON.stringify({ ...state, reached, begun: { ...begun, recordedFrom: undefined } }),
+        );
+      }
+      const logOffset = member.readLog().length;
+      member.start({ env: { ZK_EXTENSION: extension } });
+      await expect
+        .poll(async () => member.pid === undefined || (await member.querySrvr()).serving)
+        .toBe(true);
+      expect(member.readLog().slice(logOffset), `ZK_EXTENSION=${extension}`).toContain('ZK-VOLUME-072');
+      expect((await member.waitForExit()).status).toBe(78);
+      if (extension === 'true' && existsSync(snapshot))
+        expect(member.readLog().slice(logOffset)).not.toContain(ELECTION);
+    }
+    expect(readFileSync(`${snapshot}.corrupt.gz`)).toEqual(corruptBytes);
+  });
+});

@@ -128,7 +128,7 @@ async function createRecordedVolume(initialFiles: Files) {
     change,
     read,
     /** Starts the member, lets it write `files`, and records its exit unless the power fails. */
-    async run(files: Files = {}, { losesPower = false } = {}) {
+    async run(files: Files = {}, { losesPower = false, committed = 0n } = {}) {
       const state = new MemberState(read());
       const scope = { log: { write() {} }, signal: new AbortController().signal };
       const stateFile = new StateFileWriter(state, settings as never, scope as never);
@@ -136,7 +136,9 @@ async function createRecordedVolume(initialFiles: Files) {
       stateFile.recordStart();
       change(files);
       if (losesPower) return;
-      const reach = await new ReachRecorder({ ...scope, state, stateFile }).measureAfterExit();
+      const recorder = new ReachRecorder({ ...scope, state, stateFile });
+      recorder.noteCommitted(committed);
+      const reach = await recorder.measureAfterExit();
       expect(await stateFile.recordExit({ isClean: true, reach })).toBe(true);
     },
     async isRefused() {
@@ -194,6 +196,16 @@ describe.each([
     expect((await detectLostTransactions(volume.read(), errorLog))?.code).toBe('ZK-VOLUME-072');
   });
 
+  it('is left to the digests if a fallback replays it after the member has served', async () => {
+    const volume = await createStart();
+    volume.change({ ...THREE_EPOCHS, 'snapshot.300000002': INTACT });
+    await volume.run({}, { committed: 0x300000003n });
+    volume.change({ 'snapshot.300000002': DAMAGED });
+    const errorLog = `First digest mismatch on txn: 7,1,${0x200000001},0,1\n`;
+    expect(await checkFallback(volume.read(), 0n)).toBeUndefined();
+    expect((await checkFallback(volume.read(), 0n, errorLog))?.code).toBe('ZK-VOLUME-072');
+  });
+
   it('counts if a log after the newest snapshot is truncated at the end of an epoch', async () => {
     const volume = await createStart();
     volume.change({ ...AFTER_SYNC, 'log.100000001': WHOLE_LOG });
@@ -233,6 +245,21 @@ it.each<[string, Files, Files]>([
   expect(await volume.isRefused()).toBe(false);
   rmSync(join(volume.read().volume.contents.listing.log.path, 'log.200000001'));
   expect(await volume.isRefused()).toBe(true);
+});
+
+it('a digest mismatch after a fallback is harmless if the member has served and recorded those epochs', async () => {
+  const volume = await createStoppedVolume();
+  await volume.run({ ...THREE_EPOCHS, 'snapshot.300000002': DAMAGED }, { committed: 0x300000003n });
+  const errorLog = `First digest mismatch on txn: 7,1,${0x300000001},0,1\n`;
+  expect(await checkFallback(volume.read(), 0x100000003n, errorLog)).toBeUndefined();
+});
+
+it('a harmless digest mismatch before a reload does not hide the one that the fallback causes', async () => {
+  const errorLog = [0x300000002, 0x200000001].map(
+    (zxid) => `First digest mismatch on txn: 7,1,${zxid},0,1\n`,
+  );
+  const observation = await observe({ ...THREE_EPOCHS, 'snapshot.300000002': DAMAGED });
+  expect((await checkFallback(observation, 0n, errorLog.join('')))?.code).toBe('ZK-VOLUME-072');
 });
 
 describe('files that the member itself left unfinished', () => {

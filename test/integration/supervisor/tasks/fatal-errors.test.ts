@@ -3,8 +3,13 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import type { Lifecycle } from '../../../../src/supervisor/lifecycle/lifecycle.ts';
+import { MemberState } from '../../../../src/supervisor/member-state.ts';
+import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { FatalErrorMonitor } from '../../../../src/supervisor/tasks/fatal-errors.ts';
+import { buildTxns, encodeLog, encodeSnapshot, writeVolume } from '../../../support/data-files.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
+import { getDataDirectories } from '../../../support/stopped-member.ts';
+import { createMember, createObservation } from '../../../unit/supervisor/startup/member.ts';
 
 /**
  * Starts a FatalErrorMonitor for a fake member that is syncing from the leader. The returned `events` array records
@@ -79,4 +84,60 @@ it('if the supervisor cannot watch ZooKeeper’s error log, it only logs a warni
   expect(startMonitor(join(createTempDirectory(), 'missing')).events).toEqual([
     expect.stringMatching(/\/missing\/severe.log .*will not be detected$/),
   ]);
+});
+
+/** Starts a monitor for a member that loads a snapshot of epoch 1 and a log of epoch 3. */
+async function startLoadingMonitor(signal = new AbortController().signal, files = {}) {
+  const confDir = createTempDirectory();
+  const directories = getDataDirectories(createTempDirectory());
+  writeVolume(directories, {
+    'snapshot.100000003': encodeSnapshot(buildTxns(1, 1, 3)),
+    'log.300000001': encodeLog(buildTxns(3, 1, 3)),
+    ...files,
+  });
+  const member = await createMember({
+    ZK_CONF_DIR: confDir,
+    ZK_DATA_DIR: directories.dataDir,
+    ZK_DATA_LOG_DIR: directories.dataLogDir,
+  });
+  const observation = createObservation(member, readVolumeState(member));
+  const signals: string[] = [];
+  const jvm = { send: (name: string) => signals.push(name), killGroup: () => signals.push('SIGKILL') };
+  const monitor = new FatalErrorMonitor(
+    { log: { write() {} }, signal, state: new MemberState(observation) } as unknown as MemberContext,
+    { phase: 'starting', jvm } as unknown as Lifecycle,
+  );
+  monitor.watchErrorLog();
+  return { monitor, signals, path: join(confDir, 'severe.log') };
+}
+
+it.each([
+  ['killed if transactions are missing', 0x300000001, 'SIGKILL'],
+  ['resumed if the mismatch is harmless', 0x300000002, 'SIGCONT'],
+])(
+  'after a digest mismatch, the JVM is suspended until the verdict, and %s',
+  async (_case, zxid, verdict) => {
+    const { signals, path } = await startLoadingMonitor();
+    appendFileSync(path, `First digest mismatch on txn: 7,1,${zxid},0,1\n`);
+    await expect.poll(() => signals.length).toBeGreaterThan(1);
+    expect(signals.slice(0, 2)).toEqual(['SIGSTOP', verdict]);
+  },
+);
+
+it('a server whose extension has failed may not start once the supervisor is exiting', async () => {
+  const controller = new AbortController();
+  const { monitor } = await startLoadingMonitor(controller.signal);
+  expect(await monitor.mayFallBack(undefined)).toBe(true);
+  const answer = monitor.mayFallBack(undefined);
+  controller.abort();
+  expect(await answer).toBe(false);
+});
+
+it('without the extension, a digest mismatch is judged by the snapshot that ZooKeeper can load', async () => {
+  const tooLarge = encodeSnapshot(buildTxns(3, 1, 1), { dataBytes: 3_000_000 });
+  const { monitor, signals, path } = await startLoadingMonitor(undefined, { 'snapshot.300000002': tooLarge });
+  expect(await monitor.mayFallBack(undefined)).toBe(true);
+  appendFileSync(path, `First digest mismatch on txn: 7,1,${0x300000001},0,1\n`);
+  await expect.poll(() => signals.length).toBeGreaterThan(1);
+  expect(signals).toContain('SIGKILL');
 });
