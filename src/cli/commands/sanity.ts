@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NamedClientAddress } from '../../config/ensemble/connect-string.ts';
 import { getClientAuthMethod, getClientAuthMode } from '../../config/settings/sasl.ts';
 import type { Settings } from '../../config/settings/table.ts';
@@ -18,6 +19,11 @@ import { type ConfigFlags, loadClientConfig } from '../load-config.ts';
 import { printJson, printLines } from '../output.ts';
 
 const DEFAULT_PATH = '/hello';
+/** How long the pod of `helm test` retries a connection. A NetworkPolicy admits a new pod only after a delay. */
+const NEW_POD_RETRY_MS = 30_000;
+const RETRY_INTERVAL_MS = 1_000;
+
+const isTestPod = () => process.env['SANITY_REMOTE'] === 'true';
 
 /**
  * Runs `zk-entrypoint sanity`, which writes a znode through one member and reads it through all others. Exits
@@ -27,12 +33,21 @@ export async function sanity(flags: FlagsOf<'sanity'>): Promise<number> {
   const { path, connect, timeout: timeoutMs, output, ...configFlags } = flags;
   const { members, connector }: { members: readonly NamedClientAddress[]; connector?: SanityConnector } =
     connect === undefined ? await loadMembers(configFlags, timeoutMs) : { members: connect };
+  const retryUntilMs = isTestPod() ? performance.now() + NEW_POD_RETRY_MS : 0;
   const result = await runSanityCheck({
     members,
     path,
     isWriteOptional: path === DEFAULT_PATH,
     value: `sanity-${randomUUID()}`,
-    connect: (member) => connector?.connect(member) ?? connectToMember({ ...member, timeoutMs }),
+    async connect(member) {
+      for (;;) {
+        const session = await (connector?.connect(member) ?? connectToMember({ ...member, timeoutMs }));
+        const isUnreachable =
+          session.kind === 'failed' && session.reason === 'lost' && !session.certificateError;
+        if (!isUnreachable || performance.now() >= retryUntilMs) return session;
+        await sleep(RETRY_INTERVAL_MS);
+      }
+    },
     now: () => performance.now(),
   });
   const report = { ...result, notTested: [...(connector?.notTested ?? []), ...(result.notTested ?? [])] };
@@ -52,7 +67,7 @@ async function loadMembers(configFlags: ConfigFlags, timeoutMs: number) {
   return {
     members: members
       .filter((member) => committed === undefined || isCommittedMember(committed, member))
-      .map((member) => (process.env['SANITY_REMOTE'] === 'true' ? addressByName(member, config) : member)),
+      .map((member) => (isTestPod() ? addressByName(member, config) : member)),
     connector: new SanityConnector(config, await loadCredentials(config.settings), timeoutMs),
   };
 }

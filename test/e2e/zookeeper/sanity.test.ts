@@ -1,4 +1,6 @@
 /** Tests the sanity command against servers that restrict their clients. */
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { supportsPemTls } from '../../../src/config/settings/tls.ts';
@@ -62,6 +64,27 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('with TLS', () => {
     const sanity = await startTlsServer([OWN_NAME, 'extendedKeyUsage=serverAuth'], 'both');
     expect(await sanity()).toEqual({ exitCode: 0, notTested: [expect.stringMatching(/^TLS on /)] });
   });
+});
+
+it('in the pod of helm test, it waits until a NetworkPolicy admits the new pod', async () => {
+  const member = await startServer({});
+  let connections = 0;
+  const firewall = createServer((client) => {
+    client.on('error', () => undefined);
+    connections += 1;
+    if (connections <= 3) return void client.once('data', () => client.resetAndDestroy());
+    const server = connect(member.port, member.host).on('error', () => client.destroy());
+    client.pipe(server).pipe(client);
+  });
+  onTestFinished(() => void firewall.close());
+  await once(firewall.listen(0, member.host), 'listening');
+  const ZK_CLIENT_PORT = String((firewall.address() as AddressInfo).port);
+  const runSanity = async (env: Variables) => {
+    connections = 0;
+    return (await member.run(['sanity'], { env: { ZK_CLIENT_PORT, ...env } })).exitCode;
+  };
+  expect(await runSanity({})).toBe(69);
+  expect(await runSanity({ SANITY_REMOTE: 'true' })).toBe(0);
 });
 
 it('checks that members commit if the root is locked, but fails for a forbidden --path', async () => {
