@@ -53,7 +53,9 @@ export class TlsStoreWriter {
     this.#findingStore.report(errors);
     if (errors.length > 0) return false;
     for (const { stores, generated: contents } of directories) {
-      if (contents !== undefined) this.#writeStores(stores, contents);
+      if (contents === undefined) continue;
+      this.#writeStore(stores.trustStore, contents.trustJks);
+      this.#writeKeyStore(stores, contents);
     }
     return true;
   }
@@ -102,7 +104,12 @@ export class TlsStoreWriter {
           remedy: `add ${host} to the subject alternative names of the certificate`,
         },
       ];
-    if (this.#writeStores(stores, contents)) {
+    // The trust store is written first, so that the server trusts a new CA before it presents a certificate from that CA.
+    const hasTrustChanged = this.#writeStore(stores.trustStore, contents.trustJks);
+    // The key store waits for the next reload. ZooKeeper has a thread for each file, which reads both files (X509Util).
+    // If they change together, it can end up with the old certificate, or with the old certificate and the new key.
+    if (hasTrustChanged && contents.key !== currentContents?.key) return [];
+    if (this.#writeKeyStore(stores, contents) || hasTrustChanged) {
       const certificateRecipients = stores.side === 'client' ? 'clients' : 'the other members';
       this.#log.write(
         'info',
@@ -125,26 +132,24 @@ export class TlsStoreWriter {
     this.#caWarning = { finding, untilMs: Date.now() + CA_WARNING_MS };
   }
 
-  /** Writes a trust store and a key store. Returns true if either has changed. */
-  #writeStores(stores: TlsStores, contents: StoreContents): boolean {
-    const createFile = (path: string, content: string) =>
-      ({
-        path,
-        content,
-        encoding: 'latin1',
-        mode: 0o600,
-        onlyIfAbsent: false,
-        remade: true,
-      }) as const;
-    // The trust store is written first, so that the server trusts a new CA before it presents a certificate issued by
-    // that CA.
-    const files = [
-      createFile(stores.trustStore, contents.trustJks),
-      createFile(stores.keyStore, contents.key),
-    ];
-    const results = applyPlan({ directories: [this.#config.settings.tlsWorkDir], files });
+  /** Returns true if the file has changed. */
+  #writeStore(path: string, content: string): boolean {
+    const file = {
+      path,
+      content,
+      encoding: 'latin1',
+      mode: 0o600,
+      onlyIfAbsent: false,
+      remade: true,
+    } as const;
+    const [result] = applyPlan({ directories: [this.#config.settings.tlsWorkDir], files: [file] });
+    return result?.written === 'written';
+  }
+
+  #writeKeyStore(stores: TlsStores, contents: StoreContents): boolean {
+    const hasChanged = this.#writeStore(stores.keyStore, contents.key);
     this.#contentsByKeyStore.set(stores.keyStore, contents);
-    return results.some((result) => result.written === 'written');
+    return hasChanged;
   }
 }
 

@@ -123,3 +123,30 @@ it.each([
     expect(getProblems()).toEqual([]);
   },
 );
+
+it.each([
+  ['the certificate', 'renewed', 'ca', [['key.pem'], []]],
+  ['the CA certificate', 'old', 'renewed-ca', [['trust.jks'], []]],
+  ['both', 'renewed', 'renewed-ca', [['trust.jks'], ['key.pem']]],
+])(
+  'a reload replaces one store at a time, and a renewal is logged once (renewal of %s)',
+  async (_, name, authority, expectedChanges) => {
+    mount('old');
+    const { writer, log } = await createWriter({
+      ZK_REPLICAS: '1',
+      ZK_CLIENT_TLS_DIR: secretDir,
+      ZK_TLS_WORK_DIR: join(workDir, 'staged'),
+    });
+    writer.writeInitialStores();
+    mount(name, [authority]);
+    const stores = ['trust.jks', 'key.pem'];
+    const read = (store: string) => text(`staged/client-${store}`);
+    const changes = expectedChanges.map(() => {
+      const before = stores.map(read);
+      writer.reload();
+      return stores.filter((store, index) => read(store) !== before[index]);
+    });
+    expect(changes).toEqual(expectedChanges);
+    expect(log.write).toHaveBeenCalledOnce();
+  },
+);
