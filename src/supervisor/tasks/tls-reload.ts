@@ -106,8 +106,8 @@ export class TlsStoreWriter {
       ];
     // The trust store is written first, so that the server trusts a new CA before it presents a certificate from that CA.
     const hasTrustChanged = this.#writeStore(stores.trustStore, contents.trustJks);
-    // The key store waits for the next reload. ZooKeeper has a thread for each file, which reads both files (X509Util).
-    // If they change together, it can end up with the old certificate, or with the old certificate and the new key.
+    // If both stores change, the key store is left to the next reload. ZooKeeper watches each store on its own thread,
+    // and either thread reloads both (X509Util). After simultaneous changes, it could keep the old certificate.
     if (hasTrustChanged && contents.key !== currentContents?.key) return [];
     if (this.#writeKeyStore(stores, contents) || hasTrustChanged) {
       const certificateRecipients = stores.side === 'client' ? 'clients' : 'the other members';
