@@ -661,6 +661,13 @@ tls:
     # A Secret with the private key password in `keystore-password` and, for a `.jks` or `.p12` key store, the trust
     # store password in `truststore-password`.
     passwordsSecretName: ""
+    trustBundle:
+      # A ConfigMap with the CA certificates that are trusted for clients. It replaces those in the Secret, for example while
+      # you rotate the CA.
+      configMapName: ""
+      # The ConfigMap key that contains the CA certificates.
+      # schema: {minLength: 1}
+      key: ca.crt
   quorum:
     # Whether to use TLS between members. To enable it on a running ensemble, roll out each value of `mode` in order.
     enabled: false
@@ -677,9 +684,15 @@ tls:
     existingSecretTruststoreKey: ""
     # Like `tls.client.passwordsSecretName`, for quorum TLS.
     passwordsSecretName: ""
+    trustBundle:
+      # Like `tls.client.trustBundle.configMapName`, for quorum TLS.
+      configMapName: ""
+      # Like `tls.client.trustBundle.key`, for quorum TLS.
+      # schema: {minLength: 1}
+      key: ca.crt
   trustBundle:
-    # A ConfigMap with the trusted CA certificates for client and quorum TLS. It replaces the CA certificates in the
-    # Secrets.
+    # One ConfigMap with the trusted CA certificates for both client and quorum TLS, so a client's certificate passes as a
+    # member's. Prefer `tls.client.trustBundle` and `tls.quorum.trustBundle`.
     configMapName: ""
     # The ConfigMap key that contains the CA certificates.
     # schema: {minLength: 1}

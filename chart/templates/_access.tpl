@@ -67,7 +67,7 @@ networkPolicy.ingressNSPodMatchLabels admits pods with these labels from every n
 
 {{- with $values.tls.certManager }}
 {{- if and .enabled .createIssuers $values.tls.quorum.enabled $tls.enabled $values.tls.trustBundle.configMapName }}
-tls.trustBundle applies to members and clients alike, so a client's certificate passes as a member's.
+tls.trustBundle applies to members and clients alike, so a client's certificate passes as a member's. Use tls.client.trustBundle or tls.quorum.trustBundle.
 {{- else if and .clients (not .createIssuers) (include "zk-entrypoint.usesCertManager" (dict "root" $ "side" "quorum")) }}
 one issuer signs for members and clients, so a client's certificate passes as a member's. See docs/security.md#your-own-issuer.
 {{- end }}

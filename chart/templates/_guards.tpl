@@ -84,6 +84,11 @@
 {{- if and $tls.enabled (regexMatch "[.](jks|p12)$" $tls.existingSecretTruststoreKey) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
 {{- $problems = append $problems (printf "tls.%s.existingSecretTruststoreKey is %s, which requires a .jks or .p12 key store: provide the CA certificates as PEM, or set tls.%s.existingSecretKeystoreKey" $side $tls.existingSecretTruststoreKey $side) }}
 {{- end }}
+{{- if and $tls.trustBundle.configMapName (or (not $tls.enabled) (include "zk-entrypoint.isJavaStore" $tls)) }}
+{{- $problems = append $problems (printf "tls.%s.trustBundle.configMapName has no effect: tls.%s is not enabled with PEM" $side $side) }}
+{{- else if and $tls.trustBundle.configMapName $values.tls.trustBundle.configMapName }}
+{{- $problems = append $problems (printf "tls.%s.trustBundle.configMapName and tls.trustBundle.configMapName are both set: give each side its own bundle, and clear tls.trustBundle.configMapName" $side) }}
+{{- end }}
 {{- if and $tls.existingSecret (not $tls.enabled) }}
 {{- $problems = append $problems (printf "tls.%s.existingSecret has no effect without tls.%s.enabled" $side $side) }}
 {{- end }}

@@ -222,6 +222,7 @@ ssl.quorum.clientHostnameVerification=false
 {{- if $tls.enabled }}
 {{- $store := $tls.existingSecretKeystoreKey }}
 {{- $trust := $tls.existingSecretTruststoreKey }}
+{{- $bundle := $tls.trustBundle.configMapName }}
 - name: tls-{{ $side }}
   projected:
     # 288 is 0440 in octal, which lets the pod's fsGroup read the files.
@@ -229,7 +230,7 @@ ssl.quorum.clientHostnameVerification=false
     sources:
       - secret:
           name: {{ include "zk-entrypoint.tlsSecret" (dict "root" $ "side" $side) }}
-          {{- if and (or $store $trust) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
+          {{- if and (or $store $trust $bundle) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
           items:
             {{- if $store }}
             - { key: {{ $store }}, path: credentialbundle.pem }
@@ -237,8 +238,16 @@ ssl.quorum.clientHostnameVerification=false
             - { key: tls.crt, path: tls.crt }
             - { key: tls.key, path: tls.key }
             {{- end }}
+            {{- if not $bundle }}
             - { key: {{ $trust | default "ca.crt" }}, path: ca.crt }
+            {{- end }}
           {{- end }}
+      {{- with $bundle }}
+      - configMap:
+          name: {{ quote . }}
+          items:
+            - { key: {{ quote $tls.trustBundle.key }}, path: ca.crt }
+      {{- end }}
       {{- with $tls.passwordsSecretName }}
       - secret:
           name: {{ . }}

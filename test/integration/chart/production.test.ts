@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
-import { valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { listAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { CHART_PATH, HELM_PATH, runHelm, tryRenderChart } from '../../support/helm.ts';
 import { createParentChart } from '../../support/parent-chart.ts';
 import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
@@ -24,6 +24,13 @@ const listIssuers = (objects: KubernetesObject[]) =>
       .filter(({ kind }) => kind === 'Certificate')
       .map(({ name, tree }) => [name, valueAt(tree, 'spec', 'issuerRef', 'name')]),
   );
+
+function findTlsSources(objects: KubernetesObject[], side: string) {
+  const { tree } = objects.find(({ kind }) => kind === 'StatefulSet') ?? {};
+  const volumes = listAt(tree, 'spec', 'template', 'spec', 'volumes');
+  const volume = volumes.find((entry) => valueAt(entry, 'name') === `tls-${side}`);
+  return valueAt(volume, 'projected', 'sources');
+}
 
 describe.skipIf(HELM_PATH === '')('the production values', () => {
   it('pass the manifest check without a finding', async () => {
@@ -56,6 +63,22 @@ describe.skipIf(HELM_PATH === '')('the production values', () => {
     expect(listNames(changed)).toEqual(['Certificate/zk-client-app']);
   });
 
+  it.each([
+    ['client', 'zk-server-tls', 'quorum'],
+    ['quorum', 'zk-quorum-tls', 'client'],
+  ])('apply the trust bundle of tls.%s to that side only', async (side, secret, otherSide) => {
+    const before = await render('zk');
+    const objects = await render('zk', `--set=tls.${side}.trustBundle.configMapName=cas`);
+    expect(findTlsSources(objects, side)).toEqual([
+      { secret: { name: secret, items: ['tls.crt', 'tls.key'].map((key) => ({ key, path: key })) } },
+      { configMap: { name: 'cas', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
+    ]);
+    expect(findTlsSources(objects, otherSide)).toEqual(findTlsSources(before, otherSide));
+    expect(JSON.stringify(objects)).not.toContain('ZK_TLS_CA');
+    const results = await checkManifestDocuments(objects.map(({ tree }) => tree));
+    expect(results.map(({ findings }) => findings)).toEqual([[]]);
+  });
+
   it('give two releases no common object', async () => {
     const first = listNames(await render('zk', WITH_APP));
     expect(listNames(await render('orders', WITH_APP)).filter((name) => first.includes(name))).toEqual([]);
@@ -79,6 +102,15 @@ describe.skipIf(HELM_PATH === '')('the production values', () => {
     ['--set=tls.certManager.clients={My App}', 'pattern'],
     [`${WITH_APP},tls.client.existingSecret=mine`, 'tls.certManager.clients requires'],
     ['--set=tls.certManager.issuerRef.kind=ClusterIssuer', 'issuerRef.name is not set'],
+    ['--set=tls.trustBundle.configMapName=a,tls.quorum.trustBundle.configMapName=b', 'are both set'],
+    [
+      '--set=tls.quorum.trustBundle.configMapName=a,tls.quorum.enabled=false',
+      'tls.quorum.trustBundle.configMapName has no effect',
+    ],
+    [
+      '--set=tls.client.trustBundle.configMapName=a,tls.client.existingSecretKeystoreKey=store.jks',
+      'tls.client.trustBundle.configMapName has no effect',
+    ],
     ['--set=tls.certManager.privateKey.size=4096', 'does not fit the algorithm ECDSA'],
     [`--set=tls.certManager.commonName=${'z'.repeat(65)}`, 'at most 64'],
   ])('are refused with %s', async (flag, message) => {

@@ -39,12 +39,11 @@ export async function useCertManager(namespace: Namespace): Promise<void> {
   if (realDefinitions.includes('certificates.cert-manager.io')) return;
   await namespace.apply(...['Certificate', 'Issuer'].map(defineResource));
   await eventually(() => namespace.kubectl('get', 'certificates,issuers'));
-  const issued = new Set<string>();
   let isFinished = false;
   const issuing = (async () => {
     while (!isFinished) {
       // Like a controller, it tries again after an error.
-      await issuePending(namespace, issued).catch((error) => process.stderr.write(`${error}\n`));
+      await issuePending(namespace).catch((error) => process.stderr.write(`${error}\n`));
       await sleep(3_000);
     }
   })();
@@ -90,27 +89,37 @@ function defineResource(kind: string) {
   };
 }
 
-/** `issued` has the names of the Secrets that exist. */
-async function issuePending(namespace: Namespace, issued: Set<string>): Promise<void> {
+/** Issues each Certificate that is being renewed or whose Secret is missing. */
+async function issuePending(namespace: Namespace): Promise<void> {
   const { items } = await namespace.get<{ items: Certificate[] }>('certificates');
+  const secrets = new Set((await namespace.kubectl('get', 'secrets', '--output=name')).split('\n'));
+  const exists = (name: string) => secrets.has(`secret/${name}`);
+  /** Returns the name of the files. The Secret is read each time, because a test may have restored it. */
+  const download = async (name: string) => {
+    const { cert, key } = await readTlsSecret(namespace, name);
+    openssl.write(`${namespace.name}-${name}.crt`, cert);
+    openssl.write(`${namespace.name}-${name}.key`, key);
+    return `${namespace.name}-${name}`;
+  };
   for (const { metadata, spec, status } of items) {
-    if (status?.conditions[0]?.type === 'Ready') continue;
+    if (status?.conditions[0]?.type === 'Ready' && exists(spec.secretName)) continue;
     const issuer = await namespace.get<Issuer>('issuer', spec.issuerRef.name);
     const authority = issuer.spec.ca?.secretName;
-    if (authority !== undefined && !issued.has(authority)) continue;
+    if (authority !== undefined && !exists(authority)) continue;
     const file = `${namespace.name}-${spec.secretName}`;
-    const authorityFile = authority && `${namespace.name}-${authority}`;
-    const keepsKey = issued.has(spec.secretName) && spec.privateKey.rotationPolicy === 'Never';
+    const authorityFile = authority && (await download(authority));
+    const keepsKey = exists(spec.secretName) && spec.privateKey.rotationPolicy === 'Never';
     openssl.issue(file, {
       subject: `/CN=${spec.commonName}`,
       extensions: listExtensions(spec),
       ...(authorityFile && { issuer: authorityFile }),
-      ...(keepsKey && { existingKeyFile: `${file}.key` }),
+      ...(keepsKey && { existingKeyFile: `${await download(spec.secretName)}.key` }),
     });
     const [cert, key] = [openssl.text(`${file}.crt`), openssl.text(`${file}.key`)];
     await namespace.apply({
       apiVersion: 'v1',
       kind: 'Secret',
+      type: 'kubernetes.io/tls',
       metadata: { ...spec.secretTemplate, name: spec.secretName },
       stringData: {
         'tls.crt': cert,
@@ -119,14 +128,19 @@ async function issuePending(namespace: Namespace, issued: Set<string>): Promise<
         ...(spec.additionalOutputFormats && { 'tls-combined.pem': key + cert }),
       },
     });
-    issued.add(spec.secretName);
+    secrets.add(`secret/${spec.secretName}`);
     await setCondition(namespace, metadata.name, 'Ready');
   }
 }
 
 function listExtensions({ isCA, dnsNames, usages = [] }: Certificate['spec']): string[] {
-  if (isCA) return [CA_EXTENSION];
+  // A new CA has the subject of the old one, so only the key identifiers tell them apart.
+  if (isCA) return [CA_EXTENSION, 'subjectKeyIdentifier=hash'];
   const purposes = usages.filter((usage) => usage.endsWith(' auth')).map((usage) => usage.replace(' a', 'A'));
   const names = dnsNames?.map((name) => `DNS:${name}`);
-  return [`extendedKeyUsage=${purposes}`, ...(names ? [`subjectAltName=${names}`] : [])];
+  return [
+    'authorityKeyIdentifier=keyid',
+    `extendedKeyUsage=${purposes}`,
+    ...(names ? [`subjectAltName=${names}`] : []),
+  ];
 }

@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
+import { eventually } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { useCertManager } from './cert-manager.ts';
 import { readDocumentedCommands, stubRegistry } from './documentation.ts';
-import { ManagedRelease } from './managed-release.ts';
+import { MANAGED_FLAGS, ManagedRelease } from './managed-release.ts';
 
 /** Follows the installation guide as printed, up to the application's pod that connects. */
 export async function followInstallationGuide(namespace: Namespace): Promise<ManagedRelease> {
@@ -21,4 +22,27 @@ export async function followInstallationGuide(namespace: Namespace): Promise<Man
   expect(await follow('Connect an application')).toContain('x509: CN=app');
   expect(await release.uids()).toEqual(uids);
   return release;
+}
+
+export async function installProduction(
+  namespace: Namespace,
+  ...flags: readonly string[]
+): Promise<ManagedRelease> {
+  await useCertManager(namespace);
+  const values = '--values=chart/values-production.yaml';
+  await namespace.helm('install', 'zk', 'chart', '--timeout=7m', values, ...MANAGED_FLAGS, ...flags);
+  return new ManagedRelease(namespace);
+}
+
+/** Waits until every member has loaded a new certificate since its pod started. */
+export async function waitForNewCertificate(
+  release: ManagedRelease,
+  recipients: 'clients' | 'the other members',
+): Promise<void> {
+  for (const { name } of await release.pods())
+    await eventually(async () =>
+      expect(await release.namespace.kubectl('logs', name)).toContain(
+        `${recipients} now get the certificate`,
+      ),
+    );
 }

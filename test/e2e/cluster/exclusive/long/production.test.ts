@@ -1,50 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { runBackupJob } from '../../../../support/cluster/backup-job.ts';
 import { readTlsSecret, renewCertificate } from '../../../../support/cluster/cert-manager.ts';
 import { readDocumentedCommands } from '../../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../../support/cluster/fixtures.ts';
+import { SERVERS, startLedger, verifyLedger } from '../../../../support/cluster/ledger.ts';
 import { followInstallationGuide } from '../../../../support/cluster/production.ts';
 import { restore } from '../../../../support/cluster/restore.ts';
 import { turnOffNodeOf } from '../../../../support/cluster/sessions.ts';
 import { eventually } from '../../../../support/cluster-ensemble/cluster.ts';
-import type { Namespace } from '../../../../support/cluster-ensemble/namespace.ts';
-import { getTestJavaHome, getTestZooKeeperHome } from '../../../../support/real-members.ts';
 
-const SERVERS = 'zk-0:3181,zk-1:3181,zk-2:3181';
 const AUTHORITIES = ['zk-quorum-ca', 'zk-clients-ca'];
-const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
-
-/** Runs Ledger.java in a copy of the guide's pod, on a node that stays on. The pod outlasts the program. */
-async function startLedger(namespace: Namespace): Promise<void> {
-  await execa(join(getTestJavaHome(), 'bin/javac'), [
-    ...['-Xlint:all,-path,-classfile', '-Werror', '-proc:none', '-cp', `${getTestZooKeeperHome()}/lib/*`],
-    ...['-d', namespace.directory, join(import.meta.dirname, 'Ledger.java')],
-  ]);
-  const commands = readDocumentedCommands('docs/install.md', 'Connect an application');
-  const { spec } = parse(/<<'END'\n(.*)^END$/ms.exec(commands)?.[1] ?? '');
-  const metadata = { name: 'ledger' };
-  const flags =
-    '-Xmx128m -XX:TieredStopAtLevel=1 -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider';
-  const script = `java ${flags} -cp '/ledger:/opt/zookeeper/lib/*' Ledger ${SERVERS}; sleep infinity`;
-  Object.assign(spec.containers[0], {
-    command: ['sh', '-c', script],
-    resources: { requests: { cpu: '250m' } },
-  });
-  spec.containers[0].volumeMounts.push({ ...metadata, mountPath: '/ledger' });
-  spec.volumes.push({ ...metadata, configMap: metadata });
-  spec.nodeSelector = { [CONTROL_PLANE]: '' };
-  spec.tolerations = [{ key: CONTROL_PLANE, operator: 'Exists' }];
-  const binaryData = { 'Ledger.class': readFileSync(join(namespace.directory, 'Ledger.class'), 'base64') };
-  await namespace.apply(
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata, binaryData },
-    { apiVersion: 'v1', kind: 'Pod', metadata, spec },
-  );
-  await eventually(async () => expect(await namespace.kubectl('logs', 'ledger')).toContain('writing'));
-}
 
 it('the production values keep a Java session and its writes through every routine change, and can be restored', {
   timeout: 2_400_000,
@@ -84,9 +49,7 @@ it('the production values keep a Java session and its writes through every routi
   expect(await release.epoch(survivor)).toBeGreaterThan(epoch);
   await repair();
 
-  await namespace.exec('ledger', 'touch', '/tmp/stop');
-  await eventually(async () => expect(await namespace.kubectl('logs', 'ledger')).toMatch(/kept|Exception/));
-  expect(await namespace.kubectl('logs', 'ledger')).toMatch(/^kept \d+ writes$/m);
+  await verifyLedger(namespace);
 
   const zkCli = (...args: string[]) => namespace.exec('ledger', 'zkCli.sh', '-server', SERVERS, ...args);
   const listZnodes = () => eventually(async () => /^\[entry-.*\]$/m.exec(await zkCli('ls', '/'))?.[0]);
