@@ -1,4 +1,5 @@
 import { listAccessFields } from '../../config/access/port-access.ts';
+import { isLoopback } from '../../config/settings/types/hosts.ts';
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
 import { formatCount } from '../../util/text-table.ts';
@@ -256,9 +257,11 @@ function listAccessSections(
   const groups = new Map<string, { names: string[]; entries: StatusEntry[] }>();
   for (const { name, host, details } of members) {
     if (details?.access === undefined) continue;
+    // `host` is where the member was queried, which can be loopback for the local one.
+    const isOwn = (address: string) => !isLoopback(address) && (address === name || address === host);
     const entries = details.access.map((port) => ({
       title: port.name,
-      fields: listAccessFields(port.address === host ? { ...port, address: 'own address' } : port),
+      fields: listAccessFields(isOwn(port.address) ? { ...port, address: 'own address' } : port),
     }));
     const key = JSON.stringify(entries);
     groups.set(key, { names: [...(groups.get(key)?.names ?? []), shorten(name)], entries });

@@ -20,4 +20,7 @@ it('the installation guide leads to an ensemble that admits only its application
   await expect(namespace.exec('zk-0', 'bash', '-c', `</dev/tcp/${host}/2181`)).rejects.toThrow(
     'Connection refused',
   );
+  const status = await namespace.kubectl('zk', 'status', '--output=wide');
+  expect(status).toMatch(/Access to zk-0, zk-1, zk-2\b.*\bclient +2181 +127\.0\.0\.1 /s);
+  expect(status).not.toMatch(/\bother +\d+ /);
 });
