@@ -85,7 +85,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
     ...(supervisor.stall && { stall: supervisor.stall }),
     info: {
       restore: supervisor.restore,
-      access: supervisor.access,
+      access: supervisor.access?.(),
       lastBackup:
         supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
       leaseLapseSeconds: leaseLapseMs >= REPORTED_LAPSE_MS ? Math.floor(leaseLapseMs / 1_000) : undefined,

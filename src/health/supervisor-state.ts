@@ -58,7 +58,8 @@ export interface SupervisorSnapshot {
   readonly timeToImokMs?: number | undefined;
   /** The errors, warnings and notes that currently apply to this member. They contain no secrets. */
   readonly findings: readonly ReportedFinding[];
-  readonly access?: readonly PortAccess[] | undefined;
+  /** A function, because it reads the JVM's sockets, which a probe does not need. */
+  readonly access?: () => readonly PortAccess[] | undefined;
   readonly certificates?: readonly CertificateExpiry[] | undefined;
   readonly restore?: StatusInfo['restore'];
   readonly lastBackupMs?: number | undefined;

@@ -1,14 +1,16 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import packageJson from '../../package.json' with { type: 'json' };
-import { describeAccess } from '../config/access/describe-access.ts';
+import { describeServerAccess } from '../config/access/describe-access.ts';
+import { addOpenSockets } from '../config/access/open-sockets.ts';
 import { formatAccessLogLine, type PortAccess } from '../config/access/port-access.ts';
 import { listVotingMembers } from '../config/ensemble/member.ts';
+import type { ServerSetup } from '../config/ensemble/restored-server.ts';
 import { DEFAULT_HEALTH_PORT, getFallbackHealthPort } from '../config/health-port.ts';
 import { computeConfigFingerprint } from '../config/io/fingerprint.ts';
 import { getHealthPortFilePath } from '../config/io/health-port-file.ts';
 import { mayUseFallbackHealthPort } from '../config/io/shared-host.ts';
 import { buildMaskedPlan } from '../config/render/masked-plan.ts';
-import type { ConfigResolution, ResolvedConfig } from '../config/resolve.ts';
+import type { ConfigResolution } from '../config/resolve.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { type HealthServerOptions, startHealthServer } from '../health/io/http-server.ts';
 import { collectRuntimeMetrics, readJvmStats } from '../health/io/runtime-metrics.ts';
@@ -23,6 +25,7 @@ import { errorCode, getErrorMessage, tryOrUndefined } from '../platform/errors.t
 import { replaceFileSync } from '../platform/fs/write.ts';
 import type { Log } from '../platform/logging/logger.ts';
 import { throttleLog } from '../platform/logging/throttle.ts';
+import { createSocketLister } from '../platform/network/sockets.ts';
 import { AnnouncedStops } from '../quorum/announced-stops.ts';
 import { queryLocalServer } from '../quorum/io/local-server.ts';
 import { isReconfigRequest, signWithPeerKeys } from '../quorum/io/supervisor-client.ts';
@@ -90,6 +93,7 @@ export class HealthEndpoint {
   readonly #resolution: ConfigResolution;
   readonly #sources: StatusSources;
   readonly #counters = new RequestCounters();
+  readonly #listSockets = createSocketLister();
   readonly #handleRequest: RequestHandler;
   #unopenedListeners: readonly HttpListener[];
   #memberContext: MemberContext | undefined;
@@ -126,10 +130,9 @@ export class HealthEndpoint {
   }
 
   /** Logs whom each port admits, and adds that to /status. A file that changes later does not affect the server. */
-  publishAccess({ settings, ensemble }: Pick<ResolvedConfig, 'settings' | 'ensemble'>): void {
+  publishAccess({ settings, ensemble }: ServerSetup): void {
     const healthPort = this.#fallbackPort ?? settings.healthPort;
-    this.#access = describeAccess({
-      ...this.#resolution.validationInput,
+    this.#access = describeServerAccess(this.#resolution.validationInput, {
       ensemble,
       settings: { ...settings, healthPort },
     });
@@ -337,7 +340,8 @@ export class HealthEndpoint {
           ...buildMemberStatus(member.state.observation, member.membership, waiting !== undefined),
           approvedStops: this.announcedStops.approved,
         })),
-      access: this.#access,
+      access: () =>
+        this.#access && addOpenSockets(this.#access, pid === undefined ? [] : this.#listSockets(pid)),
       certificates: monitors.certificates,
       restore: describeRestore(member?.state.volume.stateData),
       lastBackupMs: this.#lastBackupMs,

@@ -1,8 +1,8 @@
 import { constants, statSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { describeAccess } from '../../config/access/describe-access.ts';
 import { formatAccessTable } from '../../config/access/port-access.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
+import type { ServerSetup } from '../../config/ensemble/restored-server.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { readSecuritySteps, validateSecuritySteps } from '../../config/security-rollout.ts';
@@ -27,6 +27,7 @@ import { getJavaStartupError, getJavaVersionOutput } from '../../platform/proces
 import { queryPeers } from '../../quorum/io/query-peers.ts';
 import { describeMissingStatus, type Peer } from '../../quorum/peer.ts';
 import { checkPeerNames } from '../../quorum/startup/headless-service.ts';
+import { getServerSetup } from '../../supervisor/jvm/server-setup.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
 import { MemberState } from '../../supervisor/member-state.ts';
@@ -43,6 +44,7 @@ import { collectConsentState } from '../../supervisor/startup/services.ts';
 import { CliError, ExitCode, invalidFlagError } from '../../util/exit-codes.ts';
 import type { MemoryLimits } from '../../util/resources.ts';
 import { pluralize } from '../../util/units.ts';
+import { describeCheckedAccess } from '../checked-access.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { buildResolveOptions, loadLocalConfig } from '../load-config.ts';
 import { print, printJson, printWrappedLines } from '../output.ts';
@@ -107,7 +109,7 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
     hasDroppedRoot: wasRoot && !isRoot(),
     isStandIn: flags.beforeRollout === true,
   };
-  const javaFailure = checksThisMachine ? await checkLocalMachine(resolution, processState) : undefined;
+  const { javaFailure, setup } = checksThisMachine ? await checkLocalMachine(resolution, processState) : {};
 
   const { findings } = findingStore;
   const countWithSeverity = (severity: Finding['severity']) =>
@@ -123,8 +125,7 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
     wouldEnd: javaFailure && formatExitReason(javaFailure),
     startedAs: supervisorPid,
   };
-  // A server with invalid settings opens no port.
-  const access = resolution.config === undefined ? [] : describeAccess(resolution.validationInput);
+  const access = describeCheckedAccess(resolution, setup);
   if (flags.output === 'json') printJson({ findings: findings.map(toJsonFinding), access, summary });
   else
     printWrappedLines([
@@ -181,29 +182,29 @@ interface ProcessState {
 
 /**
  * Checks the JVM flags, and runs the same startup checks as the `start` command. If Java cannot be executed,
- * returns the reason with which `start` would exit.
+ * `javaFailure` is the reason with which `start` would exit.
  */
 async function checkLocalMachine(
   resolution: ConfigResolution,
   { isSupervisorRunning, hasDroppedRoot, isStandIn }: ProcessState,
-): Promise<ExitReason | undefined> {
+): Promise<{ javaFailure?: ExitReason | undefined; setup?: ServerSetup | undefined }> {
   const config = resolution.unvalidatedConfig;
-  if (config === undefined) return undefined;
+  if (config === undefined) return {};
   // Java is not tested if a supervisor is running, because its JVM has already started with these flags.
   const shouldCheckJava = !isSupervisorRunning && !config.distribution.assumed;
   if (shouldCheckJava) await checkJvmFlags(config, resolution);
   const appliesToStart = (finding: Finding) => !(hasDroppedRoot && isFixedByChown(finding, config.settings));
   if (isStandIn) await checkPendingCertificates(config, resolution.findingStore);
   if (isStandIn) resolution.findingStore.report((await checkStandIn(config)).filter(appliesToStart));
-  else await checkVolumeAndPeers(config, resolution, appliesToStart);
-  return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;
+  const setup = isStandIn ? undefined : await checkVolumeAndPeers(config, resolution, appliesToStart);
+  return { javaFailure: shouldCheckJava ? await checkJavaExecutable(config.input.java) : undefined, setup };
 }
 
 async function checkVolumeAndPeers(
   config: ResolvedConfig,
   resolution: ConfigResolution,
   appliesToStart: (finding: Finding) => boolean,
-): Promise<void> {
+): Promise<ServerSetup> {
   const initialState = readInitialObservation(config, randomHexDigits(16));
   const state = new MemberState(initialState.observation);
   const repairableCorruption = await runPreflight(state, resolution, {
@@ -221,6 +222,7 @@ async function checkVolumeAndPeers(
     resolution.findingStore.report(predictRepair(state.observation, repairableCorruption));
   else if (!resolution.findingStore.refusesStartup)
     resolution.findingStore.report(predictMissingSnapshot(state.observation));
+  return getServerSetup(state.observation);
 }
 
 /**

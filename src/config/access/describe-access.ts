@@ -1,8 +1,10 @@
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
+import type { ServerSetup } from '../ensemble/restored-server.ts';
 import { buildAuthEntries } from '../render/security-entries.ts';
+import { buildZooCfgEntries } from '../render/zoo-cfg-entries.ts';
 import { type SettingKey, settingDefinitions } from '../settings/table.ts';
 import { isLoopback } from '../settings/types/hosts.ts';
-import { getEffectiveValue, getSystemProperty, listAuthProviders } from '../validation/effective-values.ts';
+import { getEffectiveValue, listAuthProviders } from '../validation/effective-values.ts';
 import type { ValidationInput } from '../validation/input.ts';
 import { listJvmArguments } from '../validation/jvm/command-line.ts';
 import {
@@ -14,7 +16,8 @@ import {
   QUORUM_TLS_SETTINGS,
 } from '../validation/unknown-values.ts';
 import { findSaslCredential } from './jaas-config.ts';
-import { JMX_PROPERTY, listListeners } from './listeners.ts';
+import { readJmxConfig } from './jmx.ts';
+import { listListeners, type PredictedPortName } from './listeners.ts';
 import {
   type Admission,
   admit,
@@ -22,7 +25,6 @@ import {
   admitUnknown,
   type Credential,
   type PortAccess,
-  type PortName,
 } from './port-access.ts';
 
 type Protection = Admission & Pick<PortAccess, 'encryption'>;
@@ -52,7 +54,7 @@ const createOpenPortRule = (remark: string): PortRule => ({
 });
 
 /** The rule for each kind of port, in the order in which the ports are shown. */
-const PORT_RULES: Readonly<Record<PortName, PortRule>> = {
+const PORT_RULES: Readonly<Record<PredictedPortName, PortRule>> = {
   client: {
     needs: CLIENT_SETTINGS,
     describe: (input) =>
@@ -91,6 +93,12 @@ export function describeAccess(givenInput: ValidationInput): PortAccess[] {
         ? { name, port, address, ...describe(input) }
         : toUnknownAccess({ name, port }, `it depends on ${settingDefinitions[unknownKey].variable}`);
     });
+}
+
+/** Like `describeAccess`, for a server whose volume has changed its settings or its server list. */
+export function describeServerAccess(input: ValidationInput, setup: ServerSetup): PortAccess[] {
+  const entries = buildZooCfgEntries({ ...setup, distribution: input.distribution });
+  return describeAccess({ ...input, ...setup, entries });
 }
 
 export function toUnknownAccess(
@@ -216,8 +224,9 @@ function describeAdminPort(input: ValidationInput): Protection {
 
 /** TLS and passwords are on by default, but any value other than `true` turns them off (ConnectorBootstrap). */
 function describeJmxPort(input: ValidationInput): Protection {
-  const readFlag = (name: string) => getSystemProperty(input, `${JMX_PROPERTY}.${name}`)?.value.toLowerCase();
-  if (getSystemProperty(input, 'com.sun.management.config.file') && readFlag('authenticate') === undefined)
+  const jmx = readJmxConfig(input);
+  const readFlag = (name: string) => jmx.read(name)?.toLowerCase();
+  if (jmx.hasUnreadFile && readFlag('authenticate') === undefined)
     return { encryption: 'unknown', ...admitUnknown('the JMX configuration file decides') };
   return combine(
     (readFlag('ssl') ?? 'true') === 'true' ? 'tls' : 'none',

@@ -1,29 +1,48 @@
 import { isQuorumOfOne } from '../render/zoo-cfg-entries.ts';
-import { getEffectiveValue, getSystemProperty, isKeyEnabled } from '../validation/effective-values.ts';
+import { getEffectiveValue, isKeyEnabled } from '../validation/effective-values.ts';
 import type { ValidationInput } from '../validation/input.ts';
 import { listJvmArguments } from '../validation/jvm/command-line.ts';
-import { ALL_ADDRESSES, type PortAccess, type PortName } from './port-access.ts';
+import { JMX_PROPERTY, readJmxConfig } from './jmx.ts';
+import { ALL_ADDRESSES, type PortAccess, type PortName, toBindAddress, UNKNOWN_PORT } from './port-access.ts';
 
-export interface Listener extends Pick<PortAccess, 'name' | 'port' | 'address'> {
+export type PredictedPortName = Exclude<PortName, 'other'>;
+
+export interface Listener extends Pick<PortAccess, 'port' | 'address'> {
+  readonly name: PredictedPortName;
   /** The variable or zoo.cfg key that sets the port. */
   readonly source: string;
 }
 
-export const JMX_PROPERTY = 'com.sun.management.jmxremote';
-
 /** The default port of ZooKeeper's PrometheusMetricsProvider. */
 const DEFAULT_METRICS_PROVIDER_PORT = 7_000;
 
-function listen(name: PortName, source: string, port: number | string = 0, host = ALL_ADDRESSES): Listener {
-  const address = ['0.0.0.0', '::', '[::]'].includes(host) ? ALL_ADDRESSES : host;
-  return { name, source, port: Number(port), address };
+/** Returns no listener for a port that is unset or 0, which turns it off. */
+function listen(
+  name: PredictedPortName,
+  source: string,
+  port: number | string = 0,
+  host = ALL_ADDRESSES,
+): Listener[] {
+  return Number(port) > 0 ? [{ name, source, port: Number(port), address: toBindAddress(host) }] : [];
+}
+
+/** JMX has a port for its registry, and may have another for the connections. With 0, Java chooses a free port. */
+function listJmxListeners(input: ValidationInput): Listener[] {
+  const { read, hasUnreadFile } = readJmxConfig(input);
+  if (read('port') === undefined && !hasUnreadFile) return [];
+  const port = Number(read('port')) || UNKNOWN_PORT;
+  const address = toBindAddress(read('host') ?? ALL_ADDRESSES);
+  const rmiPort = Number(read('rmi.port'));
+  return [
+    { name: 'jmx', source: 'JMXPORT', port, address },
+    ...(rmiPort === port ? [] : listen('jmx', `${JMX_PROPERTY}.rmi.port`, rmiPort, address)),
+  ];
 }
 
 /** Lists the ports that this member listens on. */
 export function listListeners(input: ValidationInput): Listener[] {
   const { settings, ensemble, distribution } = input;
   const read = (key: string) => getEffectiveValue(input, key)?.value;
-  const readJmx = (name: string) => getSystemProperty(input, `${JMX_PROPERTY}.${name}`)?.value;
   const runsInQuorumMode =
     (ensemble?.members.length ?? 0) > 1 || isQuorumOfOne({ settings, ensemble, distribution });
   const self = runsInQuorumMode ? ensemble?.self : undefined;
@@ -41,7 +60,7 @@ export function listListeners(input: ValidationInput): Listener[] {
       read('admin.serverAddress'),
     ),
     listen('health', 'ZK_HEALTH_PORT', settings.healthPort, settings.healthAddress),
-    listen('jmx', 'JMXPORT', readJmx('port'), readJmx('host')),
+    listJmxListeners(input),
     ...settings.metricsPorts.map((port) =>
       listen('metrics', 'ZK_METRICS_PORTS', port, settings.healthAddress),
     ),
@@ -60,7 +79,7 @@ export function listListeners(input: ValidationInput): Listener[] {
       const [, host, port] = /^-javaagent:[^=]+=(?:(\[[^\]]*\]|[\w.-]+):)?(\d+):/.exec(argument) ?? [];
       return listen('agent', source, port, host);
     }),
-  ].filter(({ port }) => port > 0);
+  ].flat();
 }
 
 /** Parses a flag that makes the JVM listen for a debugger. Returns undefined for any other flag. */

@@ -14,6 +14,7 @@ export interface Admission {
 /** One port of a member. The field names are part of the JSON output of `check` and `status`. */
 export interface PortAccess extends Admission {
   readonly name: PortName;
+  /** 0 if the number is unknown. */
   readonly port: number;
   /** The bind address, `*` for all addresses, or `unknown`. */
   readonly address: string;
@@ -32,9 +33,17 @@ export type PortName =
   | 'admin'
   | 'jmx'
   | 'debugger'
-  | 'agent';
+  | 'agent'
+  | 'other';
 
 export const ALL_ADDRESSES = '*';
+export const UNKNOWN_PORT = 0;
+
+export function toBindAddress(host: string): string {
+  return ['0.0.0.0', '::', '[::]'].includes(host) ? ALL_ADDRESSES : host;
+}
+
+const formatPort = (port: number): string => (port === UNKNOWN_PORT ? 'unknown' : String(port));
 
 const CREDENTIAL_NAMES: Readonly<Record<Credential, string>> = {
   certificate: 'a trusted certificate',
@@ -77,7 +86,7 @@ export function listAccessFields({ port, address, encryption, description }: Sho
   // The full name of a pod would make the table too wide.
   const host = address.replace(/\..*\.svc(\..*)?$/, '');
   return {
-    Port: String(port),
+    Port: formatPort(port),
     'Listens on': address === ALL_ADDRESSES ? 'all addresses' : host,
     Transport: ENCRYPTION_NAMES.get(encryption) ?? encryption,
     Admits: description,
@@ -97,7 +106,7 @@ export function formatAccessTable(ports: readonly ShownPort[]): string[] {
 export function formatAccessLogLine(ports: readonly ShownPort[]): string {
   const parts = ports.map((port) => {
     const fields = listAccessFields(port);
-    return `${port.name} port ${port.port} (${fields['Listens on']}, ${fields.Transport}): ${fields.Admits}`;
+    return `${port.name} port ${fields.Port} (${fields['Listens on']}, ${fields.Transport}): ${fields.Admits}`;
   });
   return `access to ${parts.join('; ')}`;
 }

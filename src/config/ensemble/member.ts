@@ -17,7 +17,7 @@ export interface Member {
   readonly clientPort?: number;
   /**
    * The wildcard address (0.0.0.0 or ::), if the server list gives one for the local member. The local zoo.cfg then has
-   * this address instead of `host` in the member's own `server.N` line.
+   * this address instead of `host` in the member's own `server.N` line. A restored single server has 127.0.0.1 here.
    */
   readonly wildcard?: string;
 }

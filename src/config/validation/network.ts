@@ -1,5 +1,6 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { listListeners } from '../access/listeners.ts';
+import { UNKNOWN_PORT } from '../access/port-access.ts';
 import { settingDefinitions } from '../settings/table.ts';
 import { getTlsStores } from '../settings/tls.ts';
 import { isIPv6, isLoopback } from '../settings/types/hosts.ts';
@@ -9,7 +10,9 @@ import { areValuesKnown, EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS } from './unknown-va
 
 /** Reports two listeners of this member on the same port, because one of them would fail to bind. */
 export function* checkPortConflicts(input: ValidationInput): Generator<Finding> {
-  const listeners = listListeners(input).filter(({ source }) => isPortKnown(input, source));
+  const listeners = listListeners(input).filter(
+    ({ source, port }) => port !== UNKNOWN_PORT && isPortKnown(input, source),
+  );
   for (const [index, { source: variable, port }] of listeners.entries()) {
     const otherListener = listeners.slice(0, index).find((earlier) => earlier.port === port)?.source;
     // Skip a conflict between the quorum port and the election port. The check of the server list already reports that

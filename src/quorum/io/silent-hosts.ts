@@ -1,8 +1,8 @@
 /** Tells a host that is gone from one whose processes hang. A kernel answers TCP packets even while every process is paused. */
 import { readFile } from 'node:fs/promises';
-import { connect, type Socket, SocketAddress } from 'node:net';
-import { endianness } from 'node:os';
+import { connect, type Socket } from 'node:net';
 import { errorCode } from '../../platform/errors.ts';
+import { decodeAddress } from '../../platform/network/sockets.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import type { ConnectedHosts } from '../dead-pods.ts';
 
@@ -36,16 +36,6 @@ export function parseConnectedHosts(table: string, localPort: number): Connected
     else if (!hosts.has(address)) hosts.set(address, 'overdue');
   }
   return hosts;
-}
-
-/** Returns the address as Kubernetes writes it. The kernel prints each 32-bit word in the machine's byte order. */
-function decodeAddress(hex: string): string {
-  const bytes = Buffer.from(hex, 'hex');
-  if (endianness() === 'LE') bytes.swap32();
-  if (bytes.length === 4) return bytes.join('.');
-  const groups = bytes.toString('hex').match(/.{4}/g) ?? [];
-  const { address } = new SocketAddress({ address: groups.join(':'), family: 'ipv6' });
-  return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
 interface ProbeOptions {

@@ -8,7 +8,7 @@ import { makePlan } from '../../config/render/plan.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
 import { isQuorumOfOne } from '../../config/render/zoo-cfg-entries.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
-import { listSecretVariables, type Settings } from '../../config/settings/table.ts';
+import { listSecretVariables } from '../../config/settings/table.ts';
 import { getTlsStores } from '../../config/settings/tls.ts';
 import { formatBytes } from '../../config/settings/types/numbers.ts';
 import type { FindingStore } from '../../findings/store.ts';
@@ -34,6 +34,7 @@ import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 import { prepareSnapshots } from './prepare-snapshots.ts';
+import { getServerSetup } from './server-setup.ts';
 import { startJvm } from './spawn.ts';
 
 /**
@@ -122,26 +123,15 @@ function planStartupFiles({ observation, isResyncing }: MemberState): ResolvedCo
   const currentInput = refreshSnapshotBytes(input);
   const hasSnapshotSizeChanged = currentInput.snapshotBytes !== input.snapshotBytes;
   const shouldTrustEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
-  const serverSettings = getServerSettings(observation);
-  if (!shouldTrustEmptySnapshots && !isResyncing && serverSettings === settings && !hasSnapshotSizeChanged)
+  const setup = getServerSetup(observation);
+  if (!shouldTrustEmptySnapshots && !isResyncing && setup.settings === settings && !hasSnapshotSizeChanged)
     return plan;
   return makePlan({
     ...currentInput,
-    settings: serverSettings,
+    ...setup,
     isResyncing,
     ...(shouldTrustEmptySnapshots ? { trustEmptySnapshots: true } : {}),
   });
-}
-
-/**
- * Returns the settings with which the server runs. A restored single server becomes a quorum of one, so that its leader
- * election starts a new epoch. A standalone server would continue from the last zxid of the backup, although clients
- * have already seen later zxids.
- */
-export function getServerSettings({ member, volume }: MemberState['observation']): Settings {
-  const { settings } = member.config;
-  if (volume.stateData?.restored === undefined || member.peers.length > 0) return settings;
-  return { ...settings, extraConfig: [...settings.extraConfig, ['standaloneEnabled', 'false']] };
 }
 
 interface LaunchOptions {

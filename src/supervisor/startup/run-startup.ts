@@ -7,7 +7,8 @@ import { randomHexDigits } from '../../platform/crypto.ts';
 import { findFullDirectories, reclaimDiskSpace } from '../../storage/io/free-space.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import type { MemberContext } from '../context.ts';
-import { getServerSettings, writeStartupFiles } from '../jvm/launch.ts';
+import { writeStartupFiles } from '../jvm/launch.ts';
+import { getServerSetup } from '../jvm/server-setup.ts';
 import { MemberState } from '../member-state.ts';
 import { MembershipTracker } from '../membership-tracker.ts';
 import type { Observation } from '../observation.ts';
@@ -116,7 +117,7 @@ export async function runStartup(
 
   // 6. Write the configuration files and the state file.
   await endpoint.releaseClientPort();
-  endpoint.publishAccess({ ...state.member.config, settings: getServerSettings(state.observation) });
+  endpoint.publishAccess(getServerSetup(state.observation));
   await writeStartupFiles(member, findingStore, tasks);
   return findingStore.refusesStartup ? undefined : member;
 }

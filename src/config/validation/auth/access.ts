@@ -8,8 +8,8 @@ import {
   listEnforcedSchemes,
   readClientAuth,
 } from '../../access/describe-access.ts';
-import { JMX_PROPERTY } from '../../access/listeners.ts';
-import { ALL_ADDRESSES, type PortAccess } from '../../access/port-access.ts';
+import { JMX_PROPERTY } from '../../access/jmx.ts';
+import { ALL_ADDRESSES, type PortAccess, UNKNOWN_PORT } from '../../access/port-access.ts';
 import { getClientAuthMode } from '../../settings/sasl.ts';
 import { usesClientKeyStores } from '../../settings/tls.ts';
 import { isLoopback } from '../../settings/types/hosts.ts';
@@ -48,6 +48,7 @@ export function checkAccess(input: ValidationInput): Finding[] {
 
 function* checkManagementPorts(input: ValidationInput, access: Access): Generator<Finding> {
   const readJmxFlag = (name: string) => getSystemProperty(input, `${JMX_PROPERTY}.${name}`);
+  const jmxRegistry = access.find(({ name }) => name === 'jmx');
   for (const { name, port, address } of access.filter(({ admits }) => admits === 'anyone')) {
     if (name === 'admin' && address === ALL_ADDRESSES)
       yield createFinding('ZK-CLIENT-004', {
@@ -55,12 +56,15 @@ function* checkManagementPorts(input: ValidationInput, access: Access): Generato
         problem: `the AdminServer listens on port ${port} of all addresses without a password, and from ZooKeeper 3.9 on it can download and restore snapshots`,
         remedy: 'add admin.serverAddress=127.0.0.1 to ZK_EXTRA_CONFIG, or set ZK_ADMIN_PORT=0',
       });
-    if (name === 'jmx' && !isLoopback(address))
+    if (name === 'jmx' && port === jmxRegistry?.port && !isLoopback(address))
       yield createFinding('ZK-JVM-007', {
-        subject: readJmxFlag('port')?.subject ?? 'JMXPORT',
-        problem: `remote JMX listens on port ${port} without a password, so anyone who can reach it can run code in the server`,
+        subject:
+          (readJmxFlag('port') ?? getSystemProperty(input, 'com.sun.management.config.file'))?.subject ??
+          'JMXPORT',
+        problem: `remote JMX listens on ${port === UNKNOWN_PORT ? 'a port' : `port ${port}`} without a password, so anyone who can reach it can run code in the server`,
         remedy: `set JMXAUTH=true and -D${JMX_PROPERTY}.password.file=/path, or bind JMX to loopback with -D${JMX_PROPERTY}.host=127.0.0.1`,
         isNeverStrict:
+          !(Number(readJmxFlag('port')?.value) > 0) ||
           readJmxFlag('authenticate')?.value.toLowerCase() !== 'false' ||
           !/^(true|false)$/i.test(readJmxFlag('ssl')?.value ?? 'true'),
       });

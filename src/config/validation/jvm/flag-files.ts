@@ -1,5 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { JMX_PROPERTY } from '../../access/listeners.ts';
+import { JMX_PROPERTY } from '../../access/jmx.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import { getSourceVariable, type JvmInput, listJvmArguments } from './command-line.ts';
 

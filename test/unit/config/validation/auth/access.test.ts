@@ -25,6 +25,36 @@ const resolve = ({ jaas = SERVER, release = '3.9.6', ...variables }: Variables) 
   );
 const listLines = async (variables: Variables) => (await resolve(variables)).findings.map(formatFindingLine);
 
+describe('the JMX ports', () => {
+  const JMX = 'com.sun.management.jmxremote';
+  const FILE = '-Dcom.sun.management.config.file=/jmx';
+  const OPEN = `${JMX}.port=9010\r\n${JMX}.ssl = false\r\n${JMX}.authenticate: false\r\n`;
+  const ANYONE = 'all addresses plaintext anyone (full control)';
+  const PASSWORD = 'all addresses TLS only with a password';
+
+  it.each<[flags: string, file: string | undefined, rows: string[], warns: boolean]>([
+    [FILE, OPEN, [`9010 ${ANYONE}`], true],
+    [FILE, `${OPEN}${JMX}.rmi.port=9011`, [`9010 ${ANYONE}`, `9011 ${ANYONE}`], true],
+    [FILE, `${OPEN}${JMX}.host=127.0.0.1`, ['9010 127.0.0.1 plaintext anyone (full control)'], false],
+    // Java does not trim the value, so it is not `true`.
+    [FILE, `${OPEN}${JMX}.authenticate=true `, [`9010 ${ANYONE}`], true],
+    [FILE, `#${JMX}.port=9010\n${JMX}.rmi.port=9011`, [], false],
+    [`${FILE} -D${JMX}.authenticate=true -D${JMX}.ssl=true -D${JMX}.port=1`, OPEN, [`1 ${PASSWORD}`], false],
+    [`-D${JMX}.port=9010 -D${JMX}.rmi.port=9011`, undefined, [`9010 ${PASSWORD}`, `9011 ${PASSWORD}`], false],
+    [`-D${JMX}.port=0`, undefined, [`unknown ${PASSWORD}`], false],
+    [FILE, undefined, ['unknown all addresses unknown unknown (the JMX configuration file decides)'], false],
+  ])('with %s and the file %j are %j', async (flags, file, rows, warns) => {
+    const { validationInput, findings, config } = await resolveWith(
+      { JVMFLAGS: flags, ZK_STRICT: 'all' },
+      { files: file === undefined ? {} : { '/jmx': file } },
+    );
+    const lines = formatAccessTable(describeAccess(validationInput)).filter((line) => line.startsWith('jmx'));
+    expect(lines.map((line) => line.split(/ +/).slice(1).join(' '))).toEqual(rows);
+    expect(findings.filter(({ code }) => code === 'ZK-JVM-007')).toHaveLength(Number(warns));
+    expect(config).toBeDefined();
+  });
+});
+
 describe('the description of the ports', () => {
   it('it lists every port that is open', async () => {
     const { validationInput } = await resolve({
