@@ -504,6 +504,9 @@ service:
   # The CIDR ranges that may connect to the load balancers, including those of `perMember`.
   # schema: {items: {type: string}}
   loadBalancerSourceRanges: []
+  # Whether the load balancers, including those of `perMember`, also get node ports, to which source ranges do not apply.
+  # Turn it off only if your load balancer sends traffic directly to pods.
+  allocateLoadBalancerNodePorts: true
   # The external traffic policy of a NodePort or LoadBalancer Service. `Local` preserves client source addresses.
   # schema: {enum: ["", Cluster, Local]}
   externalTrafficPolicy: ""

@@ -8,23 +8,25 @@
 {{- end }}
 {{- end }}
 
-{{- /* The client ports of a Service. Arguments: root, nodePorts. */}}
+{{- /* The client ports of a Service. Arguments: root, type, nodePorts. */}}
 {{- define "zk-entrypoint.clientPorts" -}}
 {{- $service := .root.Values.service }}
+{{- /* Kubernetes keeps a node port that it has allocated, unless the field is cleared. */}}
+{{- $clearsNodePorts := and (eq .type "LoadBalancer") (not $service.allocateLoadBalancerNodePorts) }}
 {{- if not $service.disableBaseClientPort }}
 - name: client
   port: {{ int $service.ports.client }}
   targetPort: client
-  {{- with .nodePorts.client }}
-  nodePort: {{ int . }}
+  {{- if or .nodePorts.client $clearsNodePorts }}
+  nodePort: {{ int .nodePorts.client }}
   {{- end }}
 {{- end }}
 {{- if .root.Values.tls.client.enabled }}
 - name: tls
   port: {{ int $service.ports.tls }}
   targetPort: tls
-  {{- with .nodePorts.tls }}
-  nodePort: {{ int . }}
+  {{- if or .nodePorts.tls $clearsNodePorts }}
+  nodePort: {{ int .nodePorts.tls }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -50,6 +50,9 @@ spec:
   {{- if and .loadBalancerClass (eq .type "LoadBalancer") }}
   loadBalancerClass: {{ .loadBalancerClass }}
   {{- end }}
+  {{- if and (not .allocateLoadBalancerNodePorts) (eq .type "LoadBalancer") }}
+  allocateLoadBalancerNodePorts: false
+  {{- end }}
   {{- with ternary .loadBalancerSourceRanges (list) (eq .type "LoadBalancer") }}
   loadBalancerSourceRanges:
     {{- toYaml . | nindent 4 }}
@@ -57,7 +60,7 @@ spec:
   selector:
     {{- $selector | nindent 4 }}
   ports:
-    {{- include "zk-entrypoint.clientPorts" (dict "root" $ "nodePorts" (ternary (dict) .nodePorts (eq .type "ClusterIP"))) | trim | nindent 4 }}
+    {{- include "zk-entrypoint.clientPorts" (dict "root" $ "type" .type "nodePorts" (ternary (dict) .nodePorts (eq .type "ClusterIP"))) | trim | nindent 4 }}
   {{- end }}
 {{- $type := include "zk-entrypoint.memberServiceType" . }}
 {{- if $type }}
@@ -76,6 +79,9 @@ spec:
   {{- if and $.Values.service.loadBalancerClass (eq $type "LoadBalancer") }}
   loadBalancerClass: {{ $.Values.service.loadBalancerClass }}
   {{- end }}
+  {{- if and (not $.Values.service.allocateLoadBalancerNodePorts) (eq $type "LoadBalancer") }}
+  allocateLoadBalancerNodePorts: false
+  {{- end }}
   {{- with and (eq $type "LoadBalancer") (include "zk-entrypoint.memberSourceRanges" $ | fromJsonArray) }}
   loadBalancerSourceRanges:
     {{- toYaml . | nindent 4 }}
@@ -90,6 +96,6 @@ spec:
     {{- $selector | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ $member }}
   ports:
-    {{- include "zk-entrypoint.clientPorts" (dict "root" $ "nodePorts" (dict)) | trim | nindent 4 }}
+    {{- include "zk-entrypoint.clientPorts" (dict "root" $ "type" $type "nodePorts" (dict)) | trim | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-import { formatAccessTable } from '../config/access/port-access.ts';
+import { formatAccessTable, UNKNOWN_PORT } from '../config/access/port-access.ts';
 import { type Finding, formatFindingLine, hasErrors } from '../findings/finding.ts';
 import { sortBySeverity } from '../findings/sort-by-severity.ts';
 import { escapeControlChars, formatColumns } from '../util/escape.ts';
@@ -47,7 +47,7 @@ function formatAccess({ access }: CheckResult): string[] {
   const lines = [...groups.values()].flatMap((ports) => {
     const [sources, ...routes] = ports[0]?.reachedFrom ?? [];
     return [
-      `  ${ports.map(({ port }) => port).join(', ')} from ${sources}`,
+      `  ${ports.map(({ port }) => (port === UNKNOWN_PORT ? 'an unknown port' : port)).join(', ')} from ${sources}`,
       ...routes.map((route) => `    through ${route}`),
     ];
   });

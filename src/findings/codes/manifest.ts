@@ -237,7 +237,7 @@ export const manifestCodes = {
     strict: 'never',
     title: 'A load balancer has neither authentication nor a restriction',
     cause:
-      'A Service of the type LoadBalancer leads to a port that admits anyone. It has no source ranges, and no known annotation for an internal load balancer, so it may be reachable from the internet. A NetworkPolicy counts only with `externalTrafficPolicy: Local`, because it otherwise sees the addresses of nodes.',
+      'A Service of the type LoadBalancer leads to a port that admits anyone. It has no source ranges, and no annotation that is known to make it internal, so it may be reachable from the internet. Clouds ignore an annotation that is not spelled exactly, and most do so if the Service has a `loadBalancerClass`. On AWS, the scheme `internal` counts only with a class or the `aws-load-balancer-type` `external`, because the default controller ignores it. A NetworkPolicy counts only with `externalTrafficPolicy: Local`, because it otherwise sees the addresses of nodes.',
     fix: 'Require authentication, set `loadBalancerSourceRanges`, or remove the port from the Service. Ignore this warning if something outside the manifest, such as a firewall, restricts the load balancer.',
   },
   'ZK-MANIFEST-057': {
@@ -245,7 +245,7 @@ export const manifestCodes = {
     strict: 'never',
     title: 'A network restriction has no effect or can be bypassed',
     cause:
-      'Source ranges and internal load balancers restrict only their own Service, and only if its type is LoadBalancer. NetworkPolicies add up, so a rule that admits everyone defeats a narrower one. Most network plugins do not apply them to pods with `hostNetwork`.',
+      'Source ranges and internal load balancers restrict only their own Service, and only if its type is LoadBalancer. They do not cover its node ports, which it has unless `allocateLoadBalancerNodePorts` is false (in the chart, `service.allocateLoadBalancerNodePorts`). NetworkPolicies add up, so a rule that admits everyone defeats a narrower one. Most network plugins do not apply them to pods with `hostNetwork`.',
     fix: 'Give every route to the port the same restriction, or remove the route that the message names.',
   },
 } satisfies CodeDefinitions;

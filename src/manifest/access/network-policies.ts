@@ -9,7 +9,8 @@ import {
   type YamlValue,
 } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
-import { coversEveryAddress, isTcp, listNeighbors, listPodLabels, resolvePort } from './routes.ts';
+import { coversEveryAddress } from './load-balancers.ts';
+import { isTcp, listNeighbors, listPodLabels, resolvePort } from './routes.ts';
 
 export interface IngressRule {
   /** The policy that has the rule, such as `NetworkPolicy/zk`. */

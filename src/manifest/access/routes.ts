@@ -1,22 +1,21 @@
 import { type KubernetesObject, type Labels, labelsAt } from '../objects/objects.ts';
-import { listAt, stringAt, stringsAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
+import { listAt, stringAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
+import { findRestriction, type Restriction } from './load-balancers.ts';
+
+/** The type of the route through the node port of a load balancer, to which its restriction does not apply. */
+export const BALANCER_NODE_PORT = 'node port, no restriction';
 
 /** A way to a port, other than the pod's own address. */
 export interface Route {
   /** The object that opens the route, such as `Service/zk`. */
   readonly title: string;
-  /** The type of the Service, or else `externalIPs`, `hostPort` or `hostNetwork`. */
+  /** The type of the Service, or else `BALANCER_NODE_PORT`, `externalIPs`, `hostPort` or `hostNetwork`. */
   readonly type: string;
-  /** What the Service declares to limit its clients. It has an effect only on a load balancer. */
-  readonly restriction?: string | undefined;
+  readonly restriction?: Restriction | undefined;
   /** True if a NetworkPolicy sees the address of the client, and not that of a node. */
   readonly keepsClientAddress?: boolean;
 }
-
-/** Matches `key=value` for the annotations with which the common clouds keep a load balancer off the internet. */
-const INTERNAL_ANNOTATION_PATTERN =
-  /(load-balancer-internal|internal-load-balancer|load-balancer\/internal|load-balancer-private|disable-public-network)=(?!false$).|(load-?balancer-(type|scheme|address-type|network)|cloud-provider-ip-type)=(internal|intranet|private)$|internal-subnetid=./i;
 
 /** Returns the labels of each pod, including those that the StatefulSet controller adds. */
 export function listPodLabels({ object, labels, pods }: ResolvedWorkload): Labels[] {
@@ -44,30 +43,23 @@ export function resolvePort({ container }: ResolvedWorkload, port = ''): number 
   return Number(stringAt(named, 'containerPort') ?? port);
 }
 
-/** Checks whether CIDR ranges cover all of IPv4 or IPv6. */
-export function coversEveryAddress(ranges: readonly string[]): boolean {
-  return (
-    ranges.some((range) => range.endsWith('/0')) ||
-    ['0.0.0.0/1', '128.0.0.0/1'].every((half) => ranges.includes(half))
-  );
-}
-
 export function listRoutes(workload: ResolvedWorkload, port: number): Route[] {
   const { title, pod, container } = workload;
   const podLabels = listPodLabels(workload);
-  const leadsToPort = ({ tree }: KubernetesObject) => {
+  const selectsPod = ({ tree }: KubernetesObject) => {
     const selector = [...labelsAt(tree, 'spec', 'selector')];
     return (
       selector.length > 0 &&
-      podLabels.some((labels) => selector.every(([key, value]) => labels.get(key) === value)) &&
-      listAt(tree, 'spec', 'ports')
-        .filter(isTcp)
-        .some(
-          (entry) => resolvePort(workload, stringAt(entry, 'targetPort') ?? stringAt(entry, 'port')) === port,
-        )
+      podLabels.some((labels) => selector.every(([key, value]) => labels.get(key) === value))
     );
   };
-  const routes = listNeighbors(workload, 'Service').filter(leadsToPort).flatMap(describeService);
+  const leadsToPort = (entry: YamlValue) =>
+    isTcp(entry) && resolvePort(workload, stringAt(entry, 'targetPort') ?? stringAt(entry, 'port')) === port;
+  const routes = listNeighbors(workload, 'Service')
+    .filter(selectsPod)
+    .flatMap((service) =>
+      describeService(service, listAt(service.tree, 'spec', 'ports').filter(leadsToPort)),
+    );
   if (valueAt(pod, 'hostNetwork') === true) return [...routes, { title, type: 'hostNetwork' }];
   const hasHostPort = listAt(container, 'ports').some(
     (entry) => Number(stringAt(entry, 'containerPort')) === port && Number(stringAt(entry, 'hostPort')) > 0,
@@ -75,28 +67,21 @@ export function listRoutes(workload: ResolvedWorkload, port: number): Route[] {
   return hasHostPort ? [...routes, { title, type: 'hostPort', keepsClientAddress: true }] : routes;
 }
 
-function describeService({ name, tree }: KubernetesObject): Route[] {
+/** `entries` are the ports of the Service that lead to the pod's port. */
+function describeService({ name, tree }: KubernetesObject, entries: readonly YamlValue[]): Route[] {
   const type = stringAt(tree, 'spec', 'type') ?? 'ClusterIP';
-  if (type === 'ExternalName') return [];
+  if (type === 'ExternalName' || entries.length === 0) return [];
   const route = {
     title: `Service/${name}`,
     keepsClientAddress: stringAt(tree, 'spec', 'externalTrafficPolicy') === 'Local',
   };
+  // Kubernetes keeps a node port that was allocated before the allocation was turned off.
+  const hasNodePort =
+    valueAt(tree, 'spec', 'allocateLoadBalancerNodePorts') !== false ||
+    entries.some((entry) => Number(stringAt(entry, 'nodePort')) > 0);
   return [
-    { ...route, type, restriction: describeRestriction(tree) },
+    { ...route, type, restriction: findRestriction(tree) },
+    ...(type === 'LoadBalancer' && hasNodePort ? [{ ...route, type: BALANCER_NODE_PORT }] : []),
     ...(listAt(tree, 'spec', 'externalIPs').length > 0 ? [{ ...route, type: 'externalIPs' }] : []),
   ];
-}
-
-function describeRestriction(service: YamlValue): string | undefined {
-  const annotations = [...labelsAt(service, 'metadata', 'annotations')];
-  const [, annotatedRanges = ''] =
-    annotations.find(([key]) => /\/(load-balancer-source-ranges|azure-allowed-ip-ranges)$/.test(key)) ?? [];
-  const ranges: string[] =
-    (stringsAt(service, 'spec', 'loadBalancerSourceRanges').join() || annotatedRanges).match(/[^\s,]+/g) ??
-    [];
-  if (ranges.length > 0 && !coversEveryAddress(ranges)) return `only ${ranges.join(', ')}`;
-  return annotations.some((entry) => INTERNAL_ANNOTATION_PATTERN.test(entry.join('=')))
-    ? 'internal'
-    : undefined;
 }

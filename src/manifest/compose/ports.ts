@@ -1,3 +1,4 @@
+import { UNKNOWN_PORT } from '../../config/access/port-access.ts';
 import { isLoopback } from '../../config/settings/types/hosts.ts';
 import type { ReachablePort } from '../access/pod-access.ts';
 import { listAt, stringAt, type YamlValue } from '../objects/yaml-value.ts';
@@ -39,6 +40,7 @@ export function describeComposeReach(
       return [`${isLocal ? 'only the host' : "the host's networks"} (network_mode: host)`];
     if (networkMode.includes(':')) return [`unknown (the network of ${networkMode})`];
     if (isLocal || networkMode === 'none') return ['only this container'];
+    if (port === UNKNOWN_PORT) return ['unknown sources'];
     return ["the service's networks", ...mappings.flatMap((mapping) => describeMapping(mapping, port))];
   };
   return pod.access.map((access) => ({

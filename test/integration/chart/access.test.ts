@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { extractObjects } from '../../../src/manifest/objects/objects.ts';
-import { valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { listAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
 import {
   buildValuesFromPaths,
@@ -64,6 +64,25 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
       policy,
     ]);
   });
+
+  it.each<[Values, string, unknown, unknown]>([
+    [BALANCER, 'zk', false, 0],
+    [PER_MEMBER, 'zk-1', false, 0],
+    [{ ...BALANCER, 'service.nodePorts.client': 30181 }, 'zk', false, 30181],
+    [{ ...PER_MEMBER, 'service.type': 'NodePort' }, 'zk', undefined, undefined],
+    [{ ...BALANCER, 'service.perMember.internal': true }, 'zk-1', undefined, undefined],
+  ])(
+    'turns off the node ports of load balancers only (%j, %s)',
+    async (values, name, allocates, nodePort) => {
+      const spec = await renderSpec(
+        { ...values, 'service.allocateLoadBalancerNodePorts': false },
+        'Service',
+        name,
+      );
+      expect(valueAt(spec, 'allocateLoadBalancerNodePorts')).toBe(allocates);
+      expect(valueAt(listAt(spec, 'ports')[0], 'nodePort')).toBe(nodePort);
+    },
+  );
 
   it.each<[Values, string]>([
     [BALANCER, 'neither source ranges nor authentication'],

@@ -14,6 +14,7 @@ const RANGES = { loadBalancerSourceRanges: ['10.0.0.0/8'] };
 const INTERNAL = { 'networking.gke.io/load-balancer-type': 'Internal' };
 const ONE_POD = { selector: { 'statefulset.kubernetes.io/pod-name': 'zk-2' } };
 const LOCAL = { externalTrafficPolicy: 'Local' };
+const NODE_PORTS = { allocateLoadBalancerNodePorts: undefined };
 const NARROW = { ports: [{ port: 'client' }], from: [{ ipBlock: { cidr: '10.1.0.0/16' } }] };
 
 const service = (name: string, spec = {}, annotations = {}) => ({
@@ -21,6 +22,7 @@ const service = (name: string, spec = {}, annotations = {}) => ({
   metadata: { name, annotations },
   spec: {
     type: 'LoadBalancer',
+    allocateLoadBalancerNodePorts: false,
     selector: { 'app.kubernetes.io/name': 'zookeeper' },
     ports: [{ port: 12181, targetPort: 'client' }],
     ...spec,
@@ -63,6 +65,42 @@ describe('how the ports of a workload are reached', () => {
       [service('a', {}, INTERNAL), service('b', ONE_POD)],
       fromSecret('ZK_CLIENT_USERS'),
     ],
+    [
+      'the node port of a load balancer with ranges',
+      '057 Service/a',
+      [service('a', { ...RANGES, ...NODE_PORTS })],
+    ],
+    ['the node port of an internal one', '057 Service/a', [service('a', NODE_PORTS, INTERNAL)]],
+    ['the node port of an open one', '056 Service/a', [service('a', NODE_PORTS)]],
+    [
+      'a node port that is left over',
+      '057 Service/a',
+      [service('a', { ...RANGES, ports: [{ port: 2181, nodePort: 30181 }] })],
+    ],
+    [
+      'the node port of another port',
+      '',
+      [
+        service('a', {
+          ...RANGES,
+          ports: [
+            { port: 2181, nodePort: 0 },
+            { port: 1, nodePort: 30181 },
+          ],
+        }),
+      ],
+    ],
+    [
+      'a node port and passwords',
+      '',
+      [service('a', { ...RANGES, ...NODE_PORTS })],
+      fromSecret('ZK_CLIENT_USERS'),
+    ],
+    [
+      'a node port and a policy that sees clients',
+      '',
+      [service('a', { ...RANGES, ...NODE_PORTS, ...LOCAL }), policy('p', [NARROW])],
+    ],
     ['a NodePort', '', [service('a', { type: 'NodePort' })]],
     ['a NodePort with ranges', '057 Service/a', [service('a', { type: 'NodePort', ...RANGES })]],
     ['a NodePort beside ranges', '057 Service/b', [service('a', RANGES), service('b', { type: 'NodePort' })]],
@@ -101,6 +139,70 @@ describe('how the ports of a workload are reached', () => {
     const lines = formatCheckResults(await check([service('a', RANGES), policy('p', [NARROW])]));
     expect(lines).toContain('  2181 from only 10.1.0.0/16 (NetworkPolicy/p)');
     expect(lines).toContain('    through Service/a (LoadBalancer, only 10.0.0.0/8)');
+  });
+
+  it('the report lists the node port of a load balancer, also if clients must log in', async () => {
+    const results = await check([service('a', { ...RANGES, ...NODE_PORTS })], fromSecret('ZK_CLIENT_USERS'));
+    expect(formatCheckResults(results)).toContain('    through Service/a (node port, no restriction)');
+  });
+
+  it('the report does not say that a policy closes a port whose number is unknown', async () => {
+    const flags = [{ name: 'JVMFLAGS', value: '-Dcom.sun.management.config.file=/jmx' }];
+    const results = await check([policy('p', [NARROW])], [`${CONTAINER}.env`, flags]);
+    expect(formatCheckResults(results)).toContain('  an unknown port from unknown sources');
+  });
+
+  const AWS = 'service.beta.kubernetes.io/aws-load-balancer';
+  const AZURE = 'service.beta.kubernetes.io/azure-load-balancer-internal';
+  const ORACLE = { 'service.beta.kubernetes.io/oci-load-balancer-internal': 'true' };
+  const SOURCES = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+  it.each<[string, Record<string, string>, object?]>([
+    ['internal on Azure', { [AZURE]: 'true' }],
+    ['unknown', { [AZURE]: 'True' }],
+    ['unknown', { [AZURE]: 'no' }],
+    ['unknown', { 'azure-load-balancer-internal': 'true' }],
+    ['unknown', { [AZURE]: 'true' }, { loadBalancerClass: 'example.org/other' }],
+    ['no restriction found', { [AZURE]: 'false' }],
+    ['internal on AWS', { [`${AWS}-internal`]: 'true' }],
+    ['internal on AWS', { [`${AWS}-scheme`]: 'internal', [`${AWS}-type`]: 'external' }],
+    ['internal on AWS', { [`${AWS}-scheme`]: 'internal' }, { loadBalancerClass: 'service.k8s.aws/nlb' }],
+    ['internal on AWS', { [`${AWS}-scheme`]: 'internal', [`${AWS}-internal`]: 'true' }],
+    ['unknown', { [`${AWS}-scheme`]: 'internal' }],
+    ['unknown', { [`${AWS}-type`]: 'internal' }],
+    ['unknown', { [`${AWS}-scheme`]: 'internet-facing', [`${AWS}-internal`]: 'true' }],
+    ['no restriction found', { [`${AWS}-scheme`]: 'internet-facing' }],
+    ['internal on Google Cloud', { 'cloud.google.com/load-balancer-type': 'internal' }],
+    ['internal on Google Cloud', {}, { loadBalancerClass: 'networking.gke.io/l4-regional-internal' }],
+    ['unknown', INTERNAL, { loadBalancerClass: 'networking.gke.io/l4-regional-external' }],
+    ['unknown', { 'networking.gke.io/load-balancer-type': 'INTERNAL' }],
+    [
+      'unknown',
+      {
+        'networking.gke.io/load-balancer-type': 'External',
+        'cloud.google.com/load-balancer-type': 'Internal',
+      },
+    ],
+    ['internal on Oracle Cloud', ORACLE],
+    ['unknown', { ...ORACLE, 'oci.oraclecloud.com/load-balancer-type': 'nlb' }],
+    ['unknown', { 'example.org/internal-load-balancer': 'true' }],
+    ['only 10.0.0.0/8, 192.0.2.0/24', { [SOURCES]: '10.0.0.0/8, 192.0.2.0/24' }],
+    ['no restriction found', { [SOURCES]: '10.0.0.0/8' }, { loadBalancerSourceRanges: ['0.0.0.0/0'] }],
+    ['unknown', { 'example.org/load-balancer-source-ranges': '10.0.0.0/8' }],
+    ['only 10.0.0.0/8 on Azure', { 'service.beta.kubernetes.io/azure-allowed-ip-ranges': '10.0.0.0/8' }],
+    ['unknown', { 'service.beta.kubernetes.io/azure-allowed-ip-ranges': '0.0.0.0/0' }, RANGES],
+    ['unknown', { 'service.beta.kubernetes.io/azure-allowed-service-tags': 'Internet' }, RANGES],
+    ['unknown', { [`${AWS}-security-groups`]: 'sg-1' }, RANGES],
+    ['internal on AWS', { [`${AWS}-security-groups`]: 'sg-1', [`${AWS}-internal`]: 'true' }, RANGES],
+    ['only 10.0.0.0/8', { [AZURE]: 'True' }, RANGES],
+    ['no restriction found', { 'external-dns.alpha.kubernetes.io/hostname': 'zk.internal' }],
+  ])('a load balancer is "%s" with %j %j', async (expected, annotations, spec) => {
+    const [result] = await check([service('a', spec, annotations)]);
+    const [, verdict] =
+      /\(LoadBalancer, (unknown|.*(?=\)$))/.exec(result?.access[0]?.reachedFrom.at(-1) ?? '') ?? [];
+    expect(verdict).toBe(expected);
+    expect(result?.findings.some(({ code }) => code === 'ZK-MANIFEST-056')).toBe(
+      /^(unknown|no )/.test(expected),
+    );
   });
 
   it.each([
