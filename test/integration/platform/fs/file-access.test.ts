@@ -12,7 +12,8 @@ const FILE_ACCESS_CALLS =
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'platform/fs/read.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
   'platform/fs/read-async.ts': ['readdir', 'createReadStream'],
-  // This module reads the kernel's socket tables, which report a size of 0.
+  // These modules read the kernel's socket tables, which report a size of 0.
+  'platform/network/sockets.ts': ['readdirSync', 'openSync'],
   'quorum/io/silent-hosts.ts': ['readFile'],
   'storage/io/free-space.ts': ['writeFile'],
   // This module streams a repaired snapshot into a file that it has just created.
