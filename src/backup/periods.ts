@@ -1,5 +1,7 @@
 /** Describes the points in time to which data can be restored. */
-import type { Period, RecoveryChain } from '../storage/recovery-chain.ts';
+
+import type { RecoveryChain } from '../storage/recovery-chain.ts';
+import type { Period } from '../storage/replay-times.ts';
 
 const formatTime = (timeMs: number) => new Date(timeMs).toISOString();
 

@@ -9,10 +9,11 @@ import {
 import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { DataFile, VolumeListing } from './data-files.ts';
 import type { EpochFiles } from './epochs.ts';
+import type { IgnoredTransactions } from './ignored-transactions.ts';
 import { adviseResyncOrRestore } from './load-errors.ts';
+import { type ChainGap, describeGap } from './log-gaps.ts';
 import type { LogsOnly } from './logs-only.ts';
 import type { OverridableError } from './overridable-errors.ts';
-import { type ChainGap, describeGap, type IgnoredTransactions } from './recovery-chain.ts';
 
 /** The result of inspecting the snapshots, transaction logs and epoch files of a volume. */
 export interface VolumeContents {

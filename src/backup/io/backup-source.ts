@@ -7,17 +7,16 @@ import type { DataDirListing, DataFile, VolumeListing } from '../../storage/data
 import { findHighestEpoch } from '../../storage/epochs.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
+import { describeGap, type LaterSnapshot } from '../../storage/log-gaps.ts';
 import { NO_REACH, type Reach, wasNeverNeeded } from '../../storage/reach.ts';
 import {
-  describeGap,
   findConsistentZxid,
   findRecoveryChain,
-  type LaterSnapshot,
   mayComeFromLeader,
-  type Period,
   type RecoveryChain,
   selectLogsAfterSnapshot,
 } from '../../storage/recovery-chain.ts';
+import type { Period } from '../../storage/replay-times.ts';
 import { FILE_HEADER_BYTES } from '../../storage/snapshot-header.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import { parseLog } from '../../storage/txn-log.ts';

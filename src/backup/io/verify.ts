@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { type DataFile, parseDataDirListing } from '../../storage/data-files.ts';
 import { openSnapshotSink } from '../../storage/io/scan-snapshot.ts';
+import { describeGap } from '../../storage/log-gaps.ts';
 import {
-  describeGap,
   findConsistentZxid,
   type RecoveryChain,
   RecoveryChainBuilder,

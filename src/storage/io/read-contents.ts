@@ -11,14 +11,9 @@ import type { ContentsReport, Coverage } from '../contents/summary-text.ts';
 import { type SummaryOptions, TreeSummarizer } from '../contents/tree-summary.ts';
 import { TreeWalker } from '../contents/tree-walker.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
+import { type ChainGap, describeGap } from '../log-gaps.ts';
 import type { Reach } from '../reach.ts';
-import {
-  type ChainGap,
-  describeGap,
-  findConsistentZxid,
-  findRecoveryChain,
-  type RecoveryChainOptions,
-} from '../recovery-chain.ts';
+import { findConsistentZxid, findRecoveryChain, type RecoveryChainOptions } from '../recovery-chain.ts';
 import { FILE_HEADER_BYTES, isSkippedByZooKeeper, SNAPSHOT_END_MARKER_BYTES } from '../snapshot-header.ts';
 import type { LogRecord } from '../txn-log.ts';
 import { scanSnapshot } from './scan-snapshot.ts';

@@ -5,14 +5,13 @@ import { readChunks } from '../../platform/fs/read.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import { parseCurrentEpoch } from '../epochs.ts';
+import { findIgnoredTransactions, type IgnoredTransactions } from '../ignored-transactions.ts';
+import type { ChainGap } from '../log-gaps.ts';
 import { inspectLogsOnly, type LogsOnly } from '../logs-only.ts';
 import { NO_REACH, type Reach, wasNeverNeeded } from '../reach.ts';
 import {
-  type ChainGap,
   FIRST_EPOCH_ZXID,
-  findIgnoredTransactions,
   findRecoveryChain,
-  type IgnoredTransactions,
   mayComeFromLeader,
   type ReadableTxnLog,
   selectLogsAfterSnapshot,
@@ -71,8 +70,8 @@ function scanChain(
       () => {
         const logs = openLogs(log, logFiles);
         const laterSnapshots = newerSnapshots.map((file) => ({ file }));
-        const intactUpTo = reach.recordedFrom;
-        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, intactUpTo, endZxid }).gap;
+        const { recordedFrom } = reach;
+        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, recordedFrom, endZxid }).gap;
       },
     ),
   );

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { findIgnoredTransactions } from '../../../../src/storage/ignored-transactions.ts';
 import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import type { ConsentChecker } from '../../../../src/storage/overridable-errors.ts';
-import { findIgnoredTransactions } from '../../../../src/storage/recovery-chain.ts';
 import { validateVolume } from '../../../../src/storage/validate-volume.ts';
 import { MIB } from '../../../../src/util/units.ts';
 import {
