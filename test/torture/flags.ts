@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { randomFaults } from './faults/all.ts';
+import { randomFaults, singleServerFaults } from './faults/all.ts';
 import { leaderFaults } from './faults/leaders.ts';
 import { actions } from './operator/actions.ts';
 import type { RandomRun } from './run.ts';
@@ -21,14 +21,15 @@ export interface Flags extends RandomRun {
   readonly hasFullHeap: boolean;
   readonly isPlain: boolean;
   readonly hasTls: boolean;
+  readonly hasFrequentPurges: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
   readonly docs: boolean;
 }
 
-export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
-                         [--znodes N | --full-heap] [--mixed | --plain] [--low-limits] [--tls]
+export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 1|3|5] [--release R] [--only KINDS]
+                         [--znodes N | --full-heap] [--mixed | --plain] [--low-limits | --frequent-purges] [--tls]
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
        npm run torture -- --healthy [--release R [--other R]]
@@ -42,7 +43,8 @@ machine does not support are skipped and listed.
   --faults N     the number of faults, about 17 seconds each on two cores (default: 100)
   --each-kind    inject every kind of fault once, in an order that depends on the seed
   --seed N       the seed of the plan (default: a new seed, which is printed)
-  --members N    the size of the ensemble, 3 or 5 (default: 3)
+  --members N    the size of the ensemble, 3 or 5, or 1 for a standalone server, which gets fewer kinds of fault
+                 (default: 3)
   --release R    the ZooKeeper version (default: 3.9)
   --other R      the ZooKeeper version for upgrades and downgrades (default: 3.8.0)
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
@@ -51,7 +53,9 @@ machine does not support are skipped and listed.
   --plain        run every member without the Java extension, to compare the result of a seed
   --mixed        run the members with an even id without the Java extension
   --low-limits   make the extension shorten its cache of transactions and put off snapshots all the time
-  --tls          require TLS between the members
+  --frequent-purges
+                 write a snapshot every 50 to 100 transactions, and purge every 5 to 10 seconds
+  --tls          use TLS between the members, and for the clients
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
@@ -80,25 +84,30 @@ export function readFlags(args: string[]): Flags | string {
     const { values } = parseArgs({ args, options: OPTIONS });
     if (values.help) return USAGE;
     const members = parseInteger('members', values.members, 3);
-    if (members !== 3 && members !== 5) return '--members must be 3 or 5';
+    if (![1, 3, 5].includes(members)) return '--members must be 1, 3 or 5';
     const znodes = parseInteger('znodes', values.znodes, 0);
     const mode =
       (['self-test', 'elastic', 'healthy', 'operator'] as const).find((name) => values[name]) ?? 'random';
     if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
       return '--znodes must be from 1000 to 1000000';
     if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
-    const randomFlag = (['full-heap', 'plain', 'tls'] as const).find((name) => values[name]);
+    const randomFlag = (['full-heap', 'plain', 'tls', 'frequent-purges'] as const).find(
+      (name) => values[name],
+    );
     if (randomFlag !== undefined && mode !== 'random')
       return `--${randomFlag} cannot be combined with --${mode}`;
     if (znodes > 0 && values['full-heap']) return '--znodes cannot be combined with --full-heap';
     if (values.mixed && values.plain) return '--mixed cannot be combined with --plain';
+    if (values['low-limits'] && values['frequent-purges'])
+      return '--low-limits cannot be combined with --frequent-purges';
     const operatorFlag = (['commands', 'membership', 'build'] as const).find(
       (name) => values[name] !== undefined,
     );
     if (operatorFlag !== undefined && mode !== 'operator') return `--${operatorFlag} needs --operator`;
     const { membership = 'dynamic', build } = values;
     if (membership !== 'static' && membership !== 'dynamic') return '--membership must be static or dynamic';
-    const kinds = mode === 'operator' ? actions : randomFaults;
+    const faultKinds = members === 1 ? singleServerFaults : randomFaults;
+    const kinds = mode === 'operator' ? actions : faultKinds;
     return {
       ...(mode === 'operator' && {
         operator: { commands: parseInteger('commands', values.commands, 100), membership, build },
@@ -114,6 +123,7 @@ export function readFlags(args: string[]): Flags | string {
       hasFullHeap: values['full-heap'] ?? false,
       isPlain: values.plain ?? false,
       hasTls: values.tls ?? false,
+      hasFrequentPurges: values['frequent-purges'] ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -138,6 +148,7 @@ const OPTIONS = {
   'full-heap': { type: 'boolean' },
   plain: { type: 'boolean' },
   tls: { type: 'boolean' },
+  'frequent-purges': { type: 'boolean' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { MIB } from '../../src/util/units.ts';
 import { createElasticCluster, ElasticRun } from './elastic/elastic-run.ts';
-import { findUnsupportedFaults, randomFaults } from './faults/all.ts';
+import { findUnsupportedFaults, randomFaults, singleServerFaults } from './faults/all.ts';
 import { readInstallation } from './installation.ts';
 import { findMissingCapabilities } from './machine/capabilities.ts';
 import { createLoopbackNetwork, createNamespaceNetwork } from './machine/network.ts';
@@ -12,7 +12,7 @@ import { TestCluster } from './runner/cluster.ts';
 import type { RunEnvironment } from './runner/cluster-member.ts';
 import { FaultRun } from './runner/fault-run.ts';
 import { generatePreloadedData } from './runner/preloaded-data.ts';
-import { issueQuorumCertificate } from './runner/quorum-tls.ts';
+import { issueCertificate } from './runner/tls.ts';
 import { APPLICATION_CONFIG } from './workload/application.ts';
 import { WriteHistory } from './workload/history.ts';
 import { Workload } from './workload/workload.ts';
@@ -29,8 +29,9 @@ interface RunOptions extends ReportOptions {
   readonly hasFullHeap?: boolean;
   /** True if no member runs with the Java extension. */
   readonly isPlain?: boolean;
-  /** True if the members use TLS between each other. */
+  /** True if the members and the clients use TLS. */
   readonly hasTls?: boolean;
+  readonly hasFrequentPurges?: boolean;
 }
 
 /** A run whose faults are drawn from the seed. */
@@ -85,6 +86,12 @@ const LOW_LIMITS_ENV = {
   ].join(' '),
 };
 
+/** Each member writes a snapshot every 50 to 100 transactions, and never puts one off. */
+const FREQUENT_PURGES_ENV = {
+  ZK_PURGE_INTERVAL: '5s',
+  SERVER_JVMFLAGS: `-Dzookeeper.snapCount=100 -Dzkentrypoint.snapshotPauseFactor=0 ${APPLICATION_ENV.SERVER_JVMFLAGS}`,
+};
+
 /** Runs one torture test, from the first startup to the final checks. Its directory is kept only after a violation. */
 export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promise<TortureResult> {
   return withWorkspace(options, async (workspace) => {
@@ -98,6 +105,7 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
       ...APPLICATION_ENV,
       ...(isHealthy && HEALTHY_RUN_ENV),
       ...(options.hasLowLimits && LOW_LIMITS_ENV),
+      ...(options.hasFrequentPurges && FREQUENT_PURGES_ENV),
       ...(options.hasFullHeap && { ZK_HEAP_SIZE: `${HEAP_MIB}m` }),
       ...(options.isPlain && { ZK_EXTENSION: 'false' }),
     };
@@ -121,7 +129,7 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
       seed,
       // ZooKeeper 3.4 has no container or TTL znodes.
       hasApplication: ![environment.zkHome, environment.otherZkHome].some((home) => home?.includes('-3.4.')),
-      hasPlainMembers: options.isMixed === true || options.isPlain === true,
+      hasPlainMembers: options.isMixed === true || options.isPlain === true || members === 1,
       ballastBytes: options.hasFullHeap ? FULL_HEAP_SHARE * HEAP_MIB * MIB : 0,
     });
     return new FaultRun({ cluster, history, workload, plan, print, workspace, seed, isHealthy }).execute();
@@ -133,7 +141,9 @@ function makeRandomPlan(
   unsupported: ReadonlyMap<string, string>,
 ): FaultRound[] {
   const isWanted = (name: string) => only.length === 0 || only.includes(name);
-  const kinds = randomFaults.filter(({ name }) => isWanted(name) && !unsupported.has(name));
+  const kinds = (memberCount === 1 ? singleServerFaults : randomFaults).filter(
+    ({ name }) => isWanted(name) && !unsupported.has(name),
+  );
   return planRandomFaults({
     seed,
     faultCount: faults === 'each kind' ? kinds.length : faults,
@@ -184,7 +194,7 @@ function setUp(
     hasMountedVolumes: !missing.has('volume'),
     program,
     isMixed,
-    certificateDirectory: hasTls ? issueQuorumCertificate(directory, network, members) : undefined,
+    certificateDirectory: hasTls ? issueCertificate(directory, network, members) : undefined,
   };
   return { environment, unsupported: findUnsupportedFaults(missing) };
 }

@@ -8,7 +8,7 @@ const torture = join(import.meta.dirname, '../../../scripts/torture/start');
 /** The kinds of fault that CI injects. The long run injects all of them. */
 const SAMPLE = [
   'leader KILL under load',
-  'all members KILL',
+  'all members lose power',
   'rolling restart under load',
   'network cut',
   'leader cut off from its peers',

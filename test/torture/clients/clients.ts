@@ -29,6 +29,7 @@ interface ClientsOptions {
   /** The ensemble's directory, whose cleanup also stops the clients. */
   readonly directory: string;
   readonly javaHome: string;
+  readonly jvmFlags?: readonly string[];
   /** The clients to start on the member with that index, instead of the usual six. */
   listKinds?(member: number): readonly ClientKind[];
 }
@@ -50,6 +51,7 @@ export async function startClients(options: ClientsOptions): Promise<Clients> {
   const specs = addresses.flatMap((_, member) => listKinds(member).map((spec) => ({ ...spec, member })));
   const flags = [
     ...['-Xmx96m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Dzookeeper.sasl.client=false'],
+    ...(options.jvmFlags ?? []),
     ...['-cp', await compileClients(options)],
   ];
   const root = `/clients-${runCount++}`;

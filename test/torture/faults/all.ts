@@ -7,6 +7,7 @@ import { membershipFaults } from './membership.ts';
 import { networkFaults } from './network.ts';
 import { newHistoryFault } from './new-history.ts';
 import { olderCopyFaults } from './older-copies.ts';
+import { powerFaults } from './power.ts';
 import { processFaults } from './processes.ts';
 import { restoreFault } from './restore.ts';
 import { rolloutFaults } from './rollouts.ts';
@@ -15,6 +16,7 @@ import { volumeFaults } from './volumes.ts';
 /** The kinds of fault that a random torture run chooses from, in the order in which the report lists them. */
 export const randomFaults: readonly Fault[] = [
   ...processFaults,
+  ...powerFaults,
   ...leaderFaults,
   ...volumeFaults,
   fullVolumesFault,
@@ -25,6 +27,21 @@ export const randomFaults: readonly Fault[] = [
   newHistoryFault,
   ...olderCopyFaults,
 ];
+
+const SINGLE_SERVER_KINDS = [
+  'jvm KILL',
+  'jvm TERM',
+  'supervisor KILL',
+  'supervisor TERM',
+  'member KILL',
+  'power loss',
+  'volume full',
+];
+
+/** The kinds of fault that a server survives without getting data from others. */
+export const singleServerFaults: readonly Fault[] = randomFaults
+  .filter(({ name }) => SINGLE_SERVER_KINDS.includes(name))
+  .map((fault) => ({ ...fault, canOverlap: false }));
 
 /** All kinds of fault, including those that are used only by runs with a fixed sequence of faults. */
 export const knownFaults: readonly Fault[] = [...randomFaults, ...membershipFaults];

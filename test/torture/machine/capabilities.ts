@@ -11,6 +11,7 @@ export type Capability =
   | 'slow network'
   | 'volume'
   | 'frozen volume'
+  | 'power loss'
   | 'hanging volume'
   | 'other release'
   | 'earlier build';
@@ -45,7 +46,7 @@ export function findMissingCapabilities({
   });
   removeNetwork(runId);
   const trialVolumeName = 'trial';
-  tryCapabilities(['volume', 'frozen volume'], () => {
+  tryCapabilities(['volume', 'frozen volume', 'power loss'], () => {
     const volume = new Volume({ directory, name: trialVolumeName, isMounted: true });
     tryCapabilities(['frozen volume'], () => {
       volume.freeze();
@@ -53,6 +54,7 @@ export function findMissingCapabilities({
     });
     volume.makeReadOnly();
     volume.repair();
+    tryCapabilities(['power loss'], () => volume.cutPower());
   });
   tryRunSystemCommand('umount', '-l', join(directory, trialVolumeName, 'volume'));
   for (const entry of [trialVolumeName, `${trialVolumeName}.ext4`])

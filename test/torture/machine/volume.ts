@@ -7,8 +7,9 @@ import {
   readdirSync,
   rmSync,
   statfsSync,
+  statSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { RESERVE_FILE } from '../../../src/storage/io/free-space.ts';
 import { runSystemCommand, tryRunSystemCommand } from './command.ts';
 
@@ -17,6 +18,8 @@ import { runSystemCommand, tryRunSystemCommand } from './command.ts';
  */
 const VOLUME_SIZE_BYTES = 4 * 1024 ** 3;
 const FILLER_FILE = 'filler';
+/** Calls EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH (linux/ext4.h). Node.js has no ioctl. */
+const SHUT_DOWN_SCRIPT = 'open(F, "<", $ARGV[0]) && ioctl(F, 0x8004587d, $flags = pack("L", 2)) or die $!';
 
 /**
  * The persistent volume of one member: a loop-mounted ext4 image, or a plain directory if mounting is not permitted.
@@ -95,6 +98,14 @@ export class Volume {
   makeReadOnly(): void {
     runSystemCommand('sync', '-f', this.path);
     runSystemCommand('mount', '-o', 'remount,abort', this.path);
+  }
+
+  /** Stops the file system without writing its cached data or its journal. `repair` makes it usable again. */
+  cutPower(): void {
+    // The call would otherwise stop the file system of the machine.
+    if (statSync(this.path).dev === statSync(dirname(this.path)).dev)
+      throw new Error(`${this.path} is not a mount point`);
+    runSystemCommand('perl', '-e', SHUT_DOWN_SCRIPT, this.path);
   }
 
   freeze(): void {

@@ -16,7 +16,7 @@ import { HEALTH_PORT, Pod } from '../kubelet/pod.ts';
 import type { Network } from '../machine/network.ts';
 import { Volume } from '../machine/volume.ts';
 import type { PreloadedData } from './preloaded-data.ts';
-import { buildQuorumTlsEnv } from './quorum-tls.ts';
+import { buildTlsEnv } from './tls.ts';
 
 /** The resources and programs that all members of a torture run share. */
 export interface RunEnvironment {
@@ -38,7 +38,7 @@ export interface RunEnvironment {
   readonly preloadedData?: PreloadedData | undefined;
   /** True if the members with an even id run without the Java extension. */
   readonly isMixed?: boolean;
-  /** The directory with the members' certificate, if they use TLS between each other. */
+  /** The directory with the certificate of the members and clients, if they use TLS. */
   readonly certificateDirectory?: string | undefined;
   onExit(exit: ContainerExit): void;
 }
@@ -110,7 +110,8 @@ export class ClusterMember extends PipedMember {
   }
 
   get lacksExtension(): boolean {
-    return this.#environment.isMixed === true && this.id % 2 === 0;
+    const { members, isMixed } = this.#environment;
+    return members === 1 || (isMixed === true && this.id % 2 === 0);
   }
 
   /** Creates the pod, as scaling up the StatefulSet does. */
@@ -199,7 +200,7 @@ export class ClusterMember extends PipedMember {
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),
       ...(this.lacksExtension ? { ZK_EXTENSION: 'false' } : {}),
-      ...(certificateDirectory && buildQuorumTlsEnv(certificateDirectory, this.directory)),
+      ...(certificateDirectory && buildTlsEnv(certificateDirectory, this.directory)),
       POD_NAME: this.name,
       POD_UID: `${this.name} ${this.#podGeneration}`,
       ZK_CLIENT_ADDRESS: bindAddress,

@@ -15,6 +15,7 @@ import {
   type WipedVolume,
   type ZooKeeperDefect,
 } from './defects.ts';
+import { getSecureAddress } from './tls.ts';
 
 /** These timeouts assume an otherwise idle machine with two cores. */
 const STARTUP_REFUSAL_TIMEOUT_MS = 15_000;
@@ -87,8 +88,12 @@ export class TestCluster {
     return this.members.filter(({ isScaledDown }) => !isScaledDown);
   }
 
+  /** The addresses for the clients of the workload. */
   get addresses(): ClientAddress[] {
-    return this.members.map(({ host, port }) => ({ host, port }));
+    const { certificateDirectory } = this.environment;
+    return this.members.map(({ host, port }) =>
+      certificateDirectory ? getSecureAddress({ host, port }, certificateDirectory) : { host, port },
+    );
   }
 
   /** The current leader, or the first member if there is none. */

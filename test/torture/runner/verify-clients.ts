@@ -2,6 +2,7 @@ import type { InjectedFault } from '../checker/check-exits.ts';
 import { startClients } from '../clients/clients.ts';
 import { findKnownWindow } from '../clients/known-windows.ts';
 import type { TestCluster } from './cluster.ts';
+import { buildClientTlsFlags } from './tls.ts';
 
 export type FinishClients = (faults: readonly InjectedFault[]) => Promise<void>;
 
@@ -11,7 +12,9 @@ export async function watchClients(
   print: (line: string) => void,
 ): Promise<FinishClients> {
   const { environment, members, violations } = cluster;
-  const clients = await startClients({ ...environment, addresses: members });
+  const { certificateDirectory } = environment;
+  const jvmFlags = certificateDirectory === undefined ? [] : buildClientTlsFlags(certificateDirectory);
+  const clients = await startClients({ ...environment, addresses: cluster.addresses, jvmFlags });
   return async (faults) => {
     if (violations.length > 0) return clients.stop();
     const anomalies = await clients.finish().catch((error: Error) => {

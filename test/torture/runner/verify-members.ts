@@ -27,7 +27,8 @@ export async function verifyMembers(
     treesByMember.set(member.name, await readTree(member, roots));
     violations.push(...((await cluster.environment.preloadedData?.verify(member)) ?? []));
     const serverId = await member.queryServerId();
-    if (serverId !== member.id)
+    // A standalone server has no id.
+    if (serverId !== member.id && cluster.members.length > 1)
       violations.push({
         guarantee: 'wrong id',
         text: `${member.name} should have the server id ${member.id}, but has ${serverId}`,

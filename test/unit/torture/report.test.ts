@@ -11,7 +11,7 @@ it('on an internal error, the fault-injection test runner exits with code 70 and
 
 describe('the command line of the fault-injection test', () => {
   it.each<[string[], RegExp]>([
-    [['--members', '4'], /--members must be 3 or 5/],
+    [['--members', '4'], /--members must be 1, 3 or 5/],
     [['--faults', '-1'], /faults/],
     [['--seed', 'x'], /--seed must be a non-negative integer/],
     [['--only', 'flood'], /"flood" is not a known fault; expected one of: jvm KILL,/],
