@@ -33,7 +33,8 @@ const PASSING_STUBS = {
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
   'test/e2e/cluster/helm.test.ts': '',
-  'test/e2e/zookeeper/quorum.test.ts': '',
+  'test/e2e/cluster/readme.test.ts': '',
+  'test/e2e/zookeeper/web-page.test.ts': '',
   'test/e2e/zookeeper/restore.test.ts': '',
   'path/npm': '',
   'path/apt-get': '',
@@ -95,12 +96,23 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it('--remaining leaves out only the slowest files with real servers', async () => {
+  it('--remaining leaves some files with real servers to the nightly run, but not those about the data', async () => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const { output } = await runInCheckout('scripts/test --remaining', {
       'node_modules/.bin/vitest': vitest,
     });
-    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual(['test/e2e/zookeeper/quorum.test.ts']);
+    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual(['test/e2e/zookeeper/restore.test.ts']);
+  });
+
+  it.each([
+    ['--cluster', { CI: 'true' }, false],
+    ['--cluster --long', { CI: 'true' }, true],
+    ['--cluster readme', { CI: 'true' }, true],
+    ['--cluster', {}, true],
+  ])('%s with %o runs the nightly cluster tests: %s', async (flags, env, isIncluded) => {
+    const vitest = `${stubVitest('passed')}; echo "$*"`;
+    const run = await runInCheckout(`scripts/test ${flags}`, { 'node_modules/.bin/vitest': vitest }, env);
+    expect([run.passed, run.output.includes('cluster/readme.test.ts')]).toEqual([true, isIncluded]);
   });
 
   it('the script succeeds when every step and every test passes', async () => {
@@ -178,6 +190,14 @@ describe('.ci/run', () => {
         echo "2 passed, 0 failed, 0 skipped"`,
     });
     expect(run).toMatchObject({ passed: false, lastLine: '10 passed, 1 failed, 0 skipped' });
+  });
+
+  it('the duration of each phase comes just before the total', async () => {
+    const { output } = await runInCheckout('.ci/run', {});
+    const summary = output.slice(output.indexOf('s: packages and ZooKeeper'));
+    for (const phase of ['quick', 'torture', 'others', 'servers', 'containers', 'cluster'])
+      expect(summary).toMatch(new RegExp(`^  DURATION \\d+ s: ${phase} tests`, 'm'));
+    expect(summary).toMatch(/^DURATION \d+ s: in total\n\d+ passed.*$/m);
   });
 
   it('each image is built once, and the cluster tests get it', async () => {
