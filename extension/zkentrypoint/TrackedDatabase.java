@@ -107,9 +107,7 @@ final class TrackedDatabase extends BoundedDatabase {
   /** ZooKeeper silently loads an older snapshot if it cannot read the newest (FileSnap.deserialize). */
   private long loadAndConfirmFallback() throws IOException {
     rememberLastSnapshot();
-    // This skips a file that is truncated or gone. At startup, the supervisor has checked for those.
-    File newest = snapLog.findMostRecentSnapshot();
-    long newestZxid = newest == null ? -1 : Util.getZxidFromName(newest.getName(), "snapshot");
+    long newestZxid = findNewestSnapshotZxid();
     try {
       return super.loadDataBase();
     } finally {
@@ -119,6 +117,20 @@ final class TrackedDatabase extends BoundedDatabase {
         Supervisor.confirmFallback(loaded.zxid);
       }
     }
+  }
+
+  /**
+   * Skips a file that is truncated or gone, because the supervisor has checked for those at startup. One that it has
+   * hidden counts, so that the digests of the logs before it are checked before the server votes.
+   */
+  private long findNewestSnapshotZxid() throws IOException {
+    File newest = snapLog.findMostRecentSnapshot();
+    for (File file : snapLog.findNRecentSnapshots(Integer.MAX_VALUE)) {
+      if (file.equals(newest) || file.getName().contains(".corrupt")) {
+        return Util.getZxidFromName(file.getName(), "snapshot");
+      }
+    }
+    return -1;
   }
 
   private void rememberLastSnapshot() {

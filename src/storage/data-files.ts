@@ -65,6 +65,9 @@ export function isVolumeEmpty({ data, log }: VolumeListing): boolean {
   return [data, log].every(({ snapshots, logs }) => snapshots.length === 0 && logs.length === 0);
 }
 
+/** Marks the snapshot of an interrupted sync. ZooKeeper does not load such a file (Util.getZxidFromName). */
+export const UNUSABLE_SNAPSHOT_PREFIX = 'snapshot.unusable.';
+
 /** Matches the non-negative hexadecimal numbers that Java's Long.parseLong accepts. */
 const HEX_ZXID = /^\+?[0-9a-f]{1,40}$/i;
 const FIRST_INVALID_ZXID = 2n ** 63n;

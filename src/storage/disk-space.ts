@@ -1,5 +1,5 @@
 import { MIB } from '../util/units.ts';
-import type { DataFile, VolumeListing } from './data-files.ts';
+import { type DataFile, UNUSABLE_SNAPSHOT_PREFIX, type VolumeListing } from './data-files.ts';
 
 export interface FreeSpace {
   readonly freeBytes: number;
@@ -107,7 +107,7 @@ export function estimateTimeUntilFullMs(samples: readonly FreeSpaceSample[]): nu
 }
 
 /** ZooKeeper always retains at least this many snapshots (PurgeTxnLog.purge). */
-const MIN_RETAINED_SNAPSHOTS = 3;
+export const MIN_RETAINED_SNAPSHOTS = 3;
 
 /**
  * Returns the paths that ZooKeeper's own purge would delete (PurgeTxnLog.purgeOlderSnapshots,
@@ -133,8 +133,12 @@ export function selectPurgeableFiles(
     files
       .filter(({ zxid }) => zxid < oldestRetainedZxid && zxid < limitZxid)
       .map(({ name }) => `${path}/${name}`);
+  const unusableNames = data.names.filter((name) => name.startsWith(UNUSABLE_SNAPSHOT_PREFIX));
   return {
-    snapshots: listOlderPaths(data.snapshots, oldestRetainedZxid, data.path),
+    snapshots: [
+      ...listOlderPaths(data.snapshots, oldestRetainedZxid, data.path),
+      ...unusableNames.map((name) => `${data.path}/${name}`),
+    ],
     logs: listOlderPaths(log.logs, firstRetainedLogZxid, log.path),
   };
 }

@@ -127,17 +127,11 @@ export class SnapshotScanner {
     return !this.#treeParser.isComplete && this.#hasValidSeal();
   }
 
-  /** Call this instead of `end` to find out whether a checksum confirms the znodes, whatever follows them. */
-  hasSealedTree(): boolean {
-    const { isComplete, sealOffset } = this.#treeParser;
-    return this.#hasValidSeal(isComplete ? sealOffset + SEAL_BYTES : this.#receivedBytes);
-  }
-
-  /** Checks the seal that ends at the position `end` of the snapshot (SnapStream.checkSealIntegrity). */
-  #hasValidSeal(end = this.#receivedBytes): boolean {
+  /** Checks the seal at the end of the snapshot (SnapStream.checkSealIntegrity). */
+  #hasValidSeal(): boolean {
     const tail = this.#tail;
-    const sealOffset = tail.length - (this.#receivedBytes - end) - SEAL_BYTES;
-    if (end < FILE_HEADER_BYTES + SEAL_BYTES || sealOffset < 0) return false;
+    const sealOffset = tail.length - SEAL_BYTES;
+    if (this.#receivedBytes < FILE_HEADER_BYTES + SEAL_BYTES) return false;
     return (
       endsWithSlash(tail, sealOffset + SEAL_BYTES) &&
       this.#checksum.add(tail, 0, sealOffset).value === toDataView(tail).getBigInt64(sealOffset)

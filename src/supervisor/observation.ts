@@ -81,7 +81,7 @@ export interface Observation {
   readonly desiredEnsemble?: Ensemble | undefined;
   /** True if the JVM could not load the Java extension, and has started ZooKeeper without it. */
   readonly hasExtensionFailed?: boolean;
-  /** The snapshot that a server without the extension will load. The extension reports a fallback itself. */
+  /** The newest intact snapshot, which ZooKeeper will load. It is set just before the JVM starts. */
   readonly expectedSnapshotZxid?: bigint | undefined;
   /** See `MemberStatus.hasServed`. */
   readonly hasServed?: boolean;

@@ -194,7 +194,11 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
   const syncedAfter = isExtensionActive(observation) ? findPendingSync(volume) : '0';
   // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
   const isRecordVoid = volume.data === 'empty' || volume.contents.gap !== undefined;
-  const recordedFrom = findRecordStart(volume.contents.listing, isRecordVoid ? undefined : volume.stateData);
+  const recordedFrom = findRecordStart(
+    volume.contents.listing,
+    isRecordVoid ? undefined : volume.stateData,
+    observation.expectedSnapshotZxid,
+  );
   const hostsByVoterId = Object.fromEntries(listVotingMembers(ensemble).map(({ id, host }) => [id, host]));
   return {
     ...previousState,

@@ -40,8 +40,17 @@ export function listNamesAsync(directory: string): Promise<string[]> {
   return promises.readdir(directory).catch((error) => (isNotFoundError(error) ? [] : Promise.reject(error)));
 }
 
-/** Reads a file in chunks. */
+/** Reads a file in chunks. Each overwrites the one before, so that a large file leaves no garbage. */
 export async function* readChunksAsync(path: string): AsyncGenerator<Uint8Array> {
   const file = await promises.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  yield* file.createReadStream({ highWaterMark: 262_144 });
+  try {
+    const buffer = Buffer.allocUnsafe(1_048_576);
+    for (;;) {
+      const { bytesRead } = await file.read(buffer, 0, buffer.length, null);
+      if (bytesRead === 0) return;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await file.close();
+  }
 }

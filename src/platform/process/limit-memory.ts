@@ -1,5 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 
+let isTuned = false;
+
 /**
  * Configures V8 to favor low memory use over speed once startup is complete. The young generation stops
  * growing, and the optimizing compilers are turned off. The supervisor handles too few requests to benefit
@@ -18,4 +20,15 @@ export function tuneV8ForLowMemory(): void {
     '--optimize-for-size',
   ])
     setFlagsFromString(flag);
+  isTuned = true;
+}
+
+/** Runs a computation that would take many times as long without the optimizing compiler. */
+export async function runOptimized<Result>(compute: () => Promise<Result>): Promise<Result> {
+  if (isTuned) setFlagsFromString('--opt');
+  try {
+    return await compute();
+  } finally {
+    if (isTuned) setFlagsFromString('--no-opt');
+  }
 }

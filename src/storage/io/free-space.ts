@@ -2,25 +2,20 @@ import { promises } from 'node:fs';
 import { join } from 'node:path';
 import { withTimeout } from '../../platform/clock.ts';
 import { readFileSystemSpace, toFileSystemSpace } from '../../platform/fs/paths.ts';
-import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import { maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataDirs, DataFile } from '../data-files.ts';
-import { classifyDiskPressure, selectPurgeableFiles } from '../disk-space.ts';
+import { classifyDiskPressure } from '../disk-space.ts';
 import { type Reach, wasNeverNeeded } from '../reach.ts';
-import { listVolumeAsync } from './list-data-files.ts';
-import { classifySnapshot, looksCompleteAsync } from './read-data-files.ts';
+import { listVolumeAsync, readAllocatedBytes } from './list-data-files.ts';
+import { purgeOldDataFiles } from './purge.ts';
+import { classifySnapshot } from './read-data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /** A placeholder file that is deleted to free space when the volume is full. */
 export const RESERVE_FILE = 'zk-entrypoint.reserve';
 
 const STATFS_TIMEOUT_MS = 500;
-
-/** Returns the disk space that is allocated to a file, or 0 if the file does not exist. */
-async function readAllocatedBytes(path: string): Promise<number> {
-  return ((await promises.stat(path).catch(() => undefined))?.blocks ?? 0) * 512;
-}
 
 /** Counts the snapshots and transaction logs, and measures the disk space that they occupy. */
 export async function measureDataFiles(directories: DataDirs, version: ZooKeeperVersion) {
@@ -47,38 +42,12 @@ export async function reclaimDiskSpace(
   for (const directory of findFullDirectories(volume))
     if (await deleteReserveFile(directory))
       messages.push(`${directory} is full, so its reserve file was deleted to free space`);
-  return [...messages, ...(await purgeOldDataFiles(volume, retainCount, version))];
+  const purged = await purgeOldDataFiles(volume, retainCount, version);
+  return purged === undefined ? messages : [...messages, describeEarlyPurge(purged)];
 }
 
-/**
- * Deletes the old snapshots and transaction logs that ZooKeeper's next scheduled purge would delete. Returns
- * a log message if any files were deleted.
- * @throws the error of the failed system call
- */
-export async function purgeOldDataFiles(
-  volume: LockedVolume,
-  retainCount: number,
-  version: ZooKeeperVersion,
-): Promise<string[]> {
-  const listing = await listVolumeAsync(volume, version);
-  const completeSnapshots: DataFile[] = [];
-  for (const file of listing.data.snapshots)
-    if (await looksCompleteAsync(listing.data.path, file)) completeSnapshots.push(file);
-  const { snapshots, logs } = selectPurgeableFiles(listing, completeSnapshots, retainCount);
-  if (snapshots.length + logs.length === 0) return [];
-  const retainedSnapshots = completeSnapshots.filter(
-    ({ name }) => !snapshots.includes(`${listing.data.path}/${name}`),
-  );
-  if (!(await hasUsableSnapshot(listing.data, retainedSnapshots))) return [];
-  let freedBytes = 0;
-  // Delete the old logs before the old snapshots. If the purge is interrupted, leftover snapshots are still
-  // usable, whereas leftover logs without a snapshot would be useless.
-  for (const path of [...logs, ...snapshots]) {
-    freedBytes += await readAllocatedBytes(path);
-    await promises.rm(path, { force: true });
-  }
-  const fileCountsText = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
-  return [`disk space is low: purged ${fileCountsText} early, which freed ${formatSize(freedBytes)}`];
+export function describeEarlyPurge(purgedFiles: string): string {
+  return `disk space is low: purged ${purgedFiles} early`;
 }
 
 /**
@@ -105,17 +74,6 @@ export async function deleteUnfinishedSnapshots(
     for (const { name } of unneededFiles) await promises.rm(join(data.path, name), { force: true });
     return;
   }
-}
-
-/**
- * Checks that one of the snapshots was written to its end. A compressed snapshot must be read in full for that, because
- * it looks complete as soon as it has its first bytes. A full volume leaves such files behind.
- */
-async function hasUsableSnapshot({ path }: DataDirListing, snapshots: readonly DataFile[]): Promise<boolean> {
-  if (snapshots.some(({ compression }) => compression === 'plain')) return true;
-  const { summarizeSnapshotFile } = await import('./scan-snapshot.ts');
-  for (const file of snapshots) if ((await summarizeSnapshotFile(path, file)) !== undefined) return true;
-  return false;
 }
 
 export function readReserveBytes(directory: string): Promise<number> {

@@ -1,3 +1,4 @@
+import { promises } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeErrno, tryOrUndefined } from '../../platform/errors.ts';
 import { readMountTable } from '../../platform/fs/paths.ts';
@@ -49,6 +50,11 @@ export function listDataDir(directory: string, version?: ZooKeeperVersion): Data
   } catch (error) {
     return { ...parseDataDirListing(path, []), problem: describeErrno(error) };
   }
+}
+
+/** Returns the disk space that is allocated to a file, or 0 if the file does not exist. */
+export async function readAllocatedBytes(path: string): Promise<number> {
+  return ((await promises.stat(path).catch(() => undefined))?.blocks ?? 0) * 512;
 }
 
 function listDataFileNames(path: string): string[] {

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { listDirectory } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import { fsyncDirectory, wrapWriteErrors } from '../../platform/fs/write.ts';
+import { UNUSABLE_SNAPSHOT_PREFIX } from '../data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /**
@@ -88,15 +89,13 @@ export function quarantineData(
 }
 
 /**
- * Renames unusable snapshots to `snapshot.unusable.ZXID`, and returns the new paths. ZooKeeper does not load
- * a file with such a name (Util.getZxidFromName), but its purge still deletes it
- * (PurgeTxnLog.purgeOlderSnapshots).
+ * Renames unusable snapshots to `snapshot.unusable.ZXID`, and returns the new paths. The next purge deletes them.
  * @throws WriteFailure
  */
 export function quarantineSnapshots({ dataDir }: LockedVolume, names: readonly string[]): string[] {
   return names.map((name) => {
     const sourcePath = join(dataDir, 'version-2', name);
-    const targetPath = sourcePath.replace(/snapshot\.([^/]*)$/, 'snapshot.unusable.$1');
+    const targetPath = sourcePath.replace(/snapshot\.([^/]*)$/, `${UNUSABLE_SNAPSHOT_PREFIX}$1`);
     wrapWriteErrors(targetPath, () => {
       renameSync(sourcePath, targetPath);
       fsyncDirectory(dirname(targetPath));

@@ -18,8 +18,8 @@ const TEMPORARY_NAME = 'zk-entrypoint.repaired-snapshot';
 const SNAPPY_BLOCK_BYTES = 32_768;
 
 /**
- * Adds the missing ACLs to the snapshot that ZooKeeper will load, which the extension does in memory instead
- * (TolerantTree). No server may be using the volume. Returns a log message if it has changed the snapshot.
+ * Adds the missing ACLs to the snapshot that ZooKeeper will load. No server may be using the volume. Returns a log
+ * message if it has changed the snapshot.
  * @throws the error of a system call, after which the snapshot is as it was
  */
 export async function repairDanglingAcls(

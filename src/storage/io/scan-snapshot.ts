@@ -7,6 +7,7 @@ import { readChunksAsync } from '../../platform/fs/read-async.ts';
 import { ByteWindow, toDataView } from '../../util/byte-window.ts';
 import type { DataDirListing, DataFile } from '../data-files.ts';
 import { SnapshotScanner, type SnapshotSummary, type ZnodeVisitor } from '../snapshot-scanner.ts';
+import { looksCompleteAsync } from './read-data-files.ts';
 
 /**
  * Receives a snapshot file in chunks. The caller may overwrite a chunk's buffer once `write` has finished.
@@ -56,8 +57,10 @@ export async function scanSnapshot(
   return sink.end();
 }
 
-/** A start without the Java extension needs the same summary twice: for the fallback check, and for the ACLs. */
+/** A start needs the same summary twice: for its checks, and just before it launches the JVM. */
 let lastIntactFile: { readonly key: string; readonly summary: SnapshotSummary } | undefined;
+/** A volume that is low on space is purged again and again, which must not read a corrupt snapshot each time. */
+const corruptFileKeys = new Set<string>();
 
 /**
  * Verifies and summarizes a snapshot file without blocking the supervisor. Returns undefined if it is incomplete,
@@ -71,13 +74,15 @@ export async function summarizeSnapshotFile(
   try {
     const { ino, size, ctimeMs } = await promises.stat(path);
     const key = [path, ino, size, ctimeMs].join(' ');
+    if (corruptFileKeys.has(key)) return undefined;
     if (lastIntactFile?.key === key) {
       const { summary } = lastIntactFile;
       lastIntactFile = undefined;
       return summary;
     }
     const summary = await scanSnapshot(file, readChunksAsync(path));
-    if (summary !== undefined) lastIntactFile = { key, summary };
+    if (summary === undefined) corruptFileKeys.add(key);
+    else lastIntactFile = { key, summary };
     return summary;
   } catch {
     return undefined;
@@ -89,16 +94,32 @@ export interface IntactSnapshot {
   readonly summary: SnapshotSummary;
 }
 
-/** Finds the newest snapshot that has a correct checksum, and no znode above `maxRecordBytes` (jute.maxbuffer). */
-export async function findIntactSnapshot(
+export interface VerifiedSnapshots {
+  /** The snapshot that ZooKeeper will load. */
+  readonly intact: IntactSnapshot | undefined;
+  /** The corrupt snapshots that it might try first. */
+  readonly corrupt: readonly DataFile[];
+}
+
+/**
+ * Verifies the snapshots, newest first, until one has a correct checksum and no znode above `maxRecordBytes`
+ * (jute.maxbuffer). It skips those that ZooKeeper skips.
+ */
+export async function verifySnapshots(
   { path, snapshots }: DataDirListing,
   maxRecordBytes = Number.POSITIVE_INFINITY,
-): Promise<IntactSnapshot | undefined> {
+): Promise<VerifiedSnapshots> {
+  let intact: IntactSnapshot | undefined;
+  const corrupt: DataFile[] = [];
   for (const file of snapshots) {
+    // Snapshots of the same zxid have no defined order.
+    if (intact !== undefined && file.zxid < intact.file.zxid) break;
+    if (!(await looksCompleteAsync(path, file))) continue;
     const summary = await summarizeSnapshotFile(path, file);
-    if (summary !== undefined && summary.largestZnodeBytes <= maxRecordBytes) return { file, summary };
+    if (summary === undefined) corrupt.push(file);
+    else if (summary.largestZnodeBytes <= maxRecordBytes) intact ??= { file, summary };
   }
-  return undefined;
+  return { intact, corrupt };
 }
 
 function openGzipSink<Result>(scanner: UncompressedSink<Result>): SnapshotSink<Result> {

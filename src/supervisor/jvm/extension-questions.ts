@@ -27,11 +27,8 @@ export interface QuestionHandler {
 }
 
 interface FallbackHandler {
-  /**
-   * Asked if ZooKeeper has loaded a snapshot other than the newest. If the extension cannot run, it is asked before
-   * ZooKeeper starts, without a zxid. The server waits for the answer. Never rejects.
-   */
-  mayFallBack(loadedZxid: bigint | undefined): Promise<boolean>;
+  /** Asked if ZooKeeper has loaded a snapshot other than the newest. The server waits for the answer. Never rejects. */
+  mayFallBack(loadedZxid: bigint): Promise<boolean>;
 }
 
 export interface QuestionHandlers {
@@ -58,7 +55,7 @@ export function answerQuestions(
 
 async function ask({ quorum, storage }: QuestionHandlers, topic: string, value: string): Promise<boolean> {
   if (topic === 'fallback') return storage.mayFallBack(BigInt(value));
-  if (topic === 'unextended') return storage.mayFallBack(undefined);
+  if (topic === 'unextended') return true;
   if (topic === 'tie') return quorum.mayWinTie?.(Number(value)) ?? true;
   if (topic === 'elected') return quorum.mayFollow(Number(value));
   if (topic === 'truncate') return quorum.mayTruncate(BigInt(value));

@@ -28,12 +28,13 @@ import type { MemberContext } from '../context.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
 import type { MemberState } from '../member-state.ts';
 import { createOomKillFinding } from '../shutdown/explain-exit.ts';
+import { predictFallback, verifyMemberSnapshots } from '../startup/snapshot-fallback.ts';
 import { areAllPeersStatic } from '../startup/static-list.ts';
 import type { BackgroundTasks } from '../tasks/background-tasks.ts';
 import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
-import { prepareSnapshots } from './prepare-snapshots.ts';
+import { makeZooKeeperPurgeSafe, prepareSnapshots } from './prepare-snapshots.ts';
 import { getServerSetup } from './server-setup.ts';
 import { startJvm } from './spawn.ts';
 
@@ -55,17 +56,23 @@ export async function writeStartupFiles(
     if (!tlsWriter.writeInitialStores()) return;
     tasks.startTlsReload(tlsWriter);
   }
+  // The volume may have changed while this member waited, so this repeats the check of the preflight.
+  const snapshots = await verifyMemberSnapshots(state.observation);
+  const fallbackFinding = await predictFallback(state.observation, snapshots);
+  if (fallbackFinding !== undefined) return findingStore.report([fallbackFinding]);
+  state.updateObservation({ expectedSnapshotZxid: snapshots.intact?.file.zxid });
+  const mayPurge = await makeZooKeeperPurgeSafe(context, snapshots);
   if (signal.aborted) return;
   cleanUpDataFiles(context);
   cleanUpDynamicConfig(context);
-  for (const result of applyPlan(planStartupFiles(state)))
+  for (const result of applyPlan(planStartupFiles(state, mayPurge)))
     log.write('info', `${result.file.path} ${result.written}`);
   const previousRun = state.volume.stateData?.running;
   if (previousRun !== undefined && wasOomKilled(previousRun, readOomKillBaseline()))
     findingStore.report([createOomKillFinding(config, previousRun)]);
   stateFile.recordStart();
   // A new record must begin at the newest snapshot, even if this step hides it (see `findRecordStart`).
-  if (config.input.extension?.jar === undefined) await prepareSnapshots(context);
+  await prepareSnapshots(context, snapshots);
 }
 
 /**
@@ -115,24 +122,33 @@ function cleanUpDynamicConfig({ log, lockedVolume, state }: MemberContext): void
  * - The snapshot size has changed.
  * - The member must sync from the leader after a repair or a restore.
  * - The member is a single server that was restored from a backup.
+ * - ZooKeeper's own purge could delete the last intact snapshot.
  * - An operator has allowed ZooKeeper to start without a snapshot (snapshot.trust.empty).
  */
-function planStartupFiles({ observation, isResyncing }: MemberState): ResolvedConfig['plan'] {
+function planStartupFiles(
+  { observation, isResyncing }: MemberState,
+  mayPurge: boolean,
+): ResolvedConfig['plan'] {
   const { member, usedConsents } = observation;
   const { plan, input, settings } = member.config;
   const currentInput = refreshSnapshotBytes(input);
   const hasSnapshotSizeChanged = currentInput.snapshotBytes !== input.snapshotBytes;
   const shouldTrustEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
   const setup = getServerSetup(observation);
-  if (!shouldTrustEmptySnapshots && !isResyncing && setup.settings === settings && !hasSnapshotSizeChanged)
+  const serverSettings = mayPurge ? setup.settings : { ...setup.settings, purgeIntervalHours: 0 };
+  if (!shouldTrustEmptySnapshots && !isResyncing && serverSettings === settings && !hasSnapshotSizeChanged)
     return plan;
   return makePlan({
     ...currentInput,
     ...setup,
+    settings: serverSettings,
     isResyncing,
     ...(shouldTrustEmptySnapshots ? { trustEmptySnapshots: true } : {}),
   });
 }
+
+/** Makes the extension leave the purge to the supervisor (ExtendedServer.java). */
+const SUPERVISOR_PURGES_FLAG = '-Dzkentrypoint.supervisorPurges=true';
 
 interface LaunchOptions {
   /**
@@ -157,7 +173,9 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
   const hasExtension = input.extension?.jar !== undefined;
-  const extensionFlags = hasExtension ? [ASK_FLAG, ...buildTrustedLogFlags(context.state)] : [];
+  const extensionFlags = hasExtension
+    ? [ASK_FLAG, SUPERVISOR_PURGES_FLAG, ...buildTrustedLogFlags(context.state)]
+    : [];
   const jvm = startJvm({
     questionHandlers: hasExtension
       ? { quorum: options.questionHandler, storage: fatalErrorMonitor }

@@ -122,9 +122,7 @@ async function selectLoadFailure(
   const failures = getRecordedLoadFailure(member.config, volume.stateData).filter(
     (finding) => reportsLoadFailure || (mayRepair && isRepairableCorruption(finding, volume.stateData)),
   );
-  // The extension asks the supervisor if ZooKeeper falls back to an older snapshot.
-  const isCheckedAtLoad = !reportsLoadFailure && member.config.input.extension?.jar !== undefined;
-  if (failures.length > 0 || isCheckedAtLoad) return failures;
+  if (failures.length > 0) return failures;
   const finding = await predictFallback(observation);
   return finding === undefined ? [] : [finding];
 }

@@ -5,10 +5,10 @@
 import { getMaxRecordBytes } from '../../config/max-record-size.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { findNewestCompleteSnapshot } from '../../storage/io/read-data-files.ts';
-import { findRecordStart } from '../../storage/io/record-start.ts';
+import { readReachForFallback } from '../../storage/io/record-start.ts';
+import type { VerifiedSnapshots } from '../../storage/io/scan-snapshot.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { explainIntactSnapshot } from '../../storage/load-errors.ts';
-import { readReach } from '../../storage/reach.ts';
 import {
   createDamagedSnapshotFinding,
   createGapFinding,
@@ -21,22 +21,23 @@ type MemberVolume = Pick<Observation, 'member' | 'volume'>;
 
 /**
  * Reports a gap in the logs after the snapshot `loadedZxid`, to which ZooKeeper falls back. If it has already replayed
- * them, `errorLog` can reveal a gap that the files do not show.
+ * them, `errorLog` can reveal a gap that the files do not show. `mayLackEnd` leaves a lost end of the logs to the volume
+ * checks, because an operator can accept it.
  */
 export async function checkFallback(
   { member, volume }: MemberVolume,
   loadedZxid: bigint,
   errorLog = '',
+  mayLackEnd = false,
 ): Promise<Finding | undefined> {
   const { listing } = volume.contents;
   const skipped = findNewestCompleteSnapshot(listing.data)?.file;
   const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
-  const recordedFrom = findRecordStart(listing, volume.stateData);
-  const gap = findStartupGap(listing, { zxid: loadedZxid }, isSole, {
-    ...readReach(volume.stateData),
-    recordedFrom,
-  });
+  const reach = readReachForFallback(listing, volume.stateData, loadedZxid);
+  const gap = findStartupGap(listing, { zxid: loadedZxid }, isSole, reach);
   if (gap === undefined) return detectLostTransactions({ volume }, errorLog, loadedZxid);
+  const knownGap = volume.contents.gap;
+  if (mayLackEnd && knownGap !== undefined && isLostEnd(gap) && gap.after >= knownGap.after) return undefined;
   if (skipped === undefined || skipped.zxid <= loadedZxid) return createGapFinding(listing, gap);
   const summary = await summarizeSnapshot(listing.data, skipped);
   return summary === undefined
@@ -44,21 +45,26 @@ export async function checkFallback(
     : explainIntactSnapshot(listing.data.path, summary, getMaxRecordBytes(member.config.input));
 }
 
-/**
- * Like `checkFallback`, but reads the snapshots to find the one that ZooKeeper will load. That takes time, so a start
- * needs it only without the Java extension, which names that snapshot.
- */
-export async function predictFallback(observation: MemberVolume): Promise<Finding | undefined> {
+/** Finds the snapshot that ZooKeeper will load. The decompressors are imported on demand. */
+export async function verifyMemberSnapshots({ member, volume }: MemberVolume): Promise<VerifiedSnapshots> {
+  const { data } = volume.contents.listing;
+  if (data.snapshots.length === 0) return { intact: undefined, corrupt: [] };
+  const { verifySnapshots } = await import('../../storage/io/scan-snapshot.ts');
+  return verifySnapshots(data, getMaxRecordBytes(member.config.input));
+}
+
+/** Reports a gap in the logs after the snapshot that ZooKeeper will load, if that is not the newest. */
+export async function predictFallback(
+  observation: MemberVolume,
+  snapshots?: VerifiedSnapshots,
+): Promise<Finding | undefined> {
   const { listing, gap, accessError } = observation.volume.contents;
   if (accessError !== undefined || (gap !== undefined && !isLostEnd(gap))) return undefined;
   // The volume checks have covered the logs after this snapshot.
   const newest = findNewestCompleteSnapshot(listing.data)?.file;
-  const { snapshots } = listing.data;
-  const oldest = snapshots.at(-1);
+  const oldest = listing.data.snapshots.at(-1);
   if (newest === undefined || oldest === undefined || newest === oldest) return undefined;
-  const { findIntactSnapshot } = await import('../../storage/io/scan-snapshot.ts');
-  const candidates = { ...listing.data, snapshots: snapshots.slice(snapshots.indexOf(newest)) };
-  const intact = await findIntactSnapshot(candidates, getMaxRecordBytes(observation.member.config.input));
+  const { intact } = snapshots ?? (await verifyMemberSnapshots(observation));
   const file = intact?.file ?? oldest;
-  return file === newest ? undefined : checkFallback(observation, file.zxid);
+  return file === newest ? undefined : checkFallback(observation, file.zxid, '', true);
 }

@@ -220,7 +220,7 @@ export class BackgroundTasks {
     });
   }
 
-  #monitorDisk({ state, log, lockedVolume }: MemberContext): Promise<void> {
+  #monitorDisk({ state, log, lockedVolume, signal }: MemberContext): Promise<void> {
     const config = state.member.config;
     const getIntervalMs = () => this.#diskMonitor?.getCheckIntervalMs() ?? 0;
     return this.#runner.runPeriodically('disk space check', getIntervalMs, async () => {
@@ -228,6 +228,7 @@ export class BackgroundTasks {
         findingStore: this.#resolution.findingStore,
         log,
         lockedVolume,
+        signal,
       });
       await this.#diskMonitor.check();
     });

@@ -19,13 +19,15 @@ import {
 import {
   createReserveFile,
   deleteReserveFile,
+  describeEarlyPurge,
   measureDataFiles,
-  purgeOldDataFiles,
   readReserveBytes,
 } from '../../storage/io/free-space.ts';
+import { purgeOldDataFiles } from '../../storage/io/purge.ts';
 import { countQuarantinedCopies } from '../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 
+const HOUR_MS = 3_600_000;
 const MAX_FREE_SPACE_SAMPLES = 200;
 const EMPTY_FILE_STATS = { count: 0, bytes: 0, newestBytes: 0 };
 
@@ -44,13 +46,14 @@ interface DiskMonitorOptions {
   readonly findingStore: FindingStore;
   readonly lockedVolume: LockedVolume;
   readonly log: Pick<Log, 'write'>;
+  readonly signal?: AbortSignal;
   /** Returns the free space of the file system that contains a directory. Tests replace it. */
   readFreeSpace?(directory: string): Promise<FreeSpace>;
 }
 
 /**
- * Monitors the free disk space. When space is low, it purges old snapshots and transaction logs early. When a volume is
- * nearly full, it deletes the reserve file, which exists only to set space aside for that case.
+ * Monitors the free disk space, and purges old snapshots and transaction logs: on schedule, and early when space is low.
+ * When a volume is nearly full, it deletes the reserve file, which exists only to set space aside for that case.
  */
 export class DiskMonitor {
   readonly #config: ResolvedConfig;
@@ -58,6 +61,8 @@ export class DiskMonitor {
   readonly #volumes: readonly MonitoredVolume[];
   #dataFileStats = { snapshots: EMPTY_FILE_STATS, logs: EMPTY_FILE_STATS, setAside: 0 };
   #lastPurgeMs: number | undefined;
+  /** Like ZooKeeper's own purge, the first one is due at once (DatadirCleanupManager.start). */
+  #nextPurgeMs = 0;
 
   private constructor(
     config: ResolvedConfig,
@@ -90,6 +95,28 @@ export class DiskMonitor {
         findings.push(createLowSpaceFinding(volume.directory));
     }
     this.#options.findingStore.recordCheck('disk space', findings, () => findings);
+    await this.#purgeIfDue(nowMs);
+  }
+
+  async #purgeIfDue(nowMs: number): Promise<void> {
+    const { purgeIntervalHours } = this.#config.settings;
+    if (purgeIntervalHours === 0 || nowMs < this.#nextPurgeMs) return;
+    this.#nextPurgeMs = nowMs + purgeIntervalHours * HOUR_MS;
+    const purged = await this.#purge();
+    if (purged !== undefined) this.#options.log.write('info', `purged ${purged}`);
+  }
+
+  async #purge(): Promise<string | undefined> {
+    const { settings, distribution } = this.#config;
+    const { lockedVolume, signal } = this.#options;
+    const purged = await purgeOldDataFiles(
+      lockedVolume,
+      settings.snapRetainCount,
+      distribution.version,
+      signal,
+    );
+    if (purged !== undefined) await this.#countFiles();
+    return purged;
   }
 
   getCheckIntervalMs(): number {
@@ -144,18 +171,13 @@ export class DiskMonitor {
 
   /** Frees space on a volume if necessary. Returns false if space is still low afterwards. */
   async #ensureFreeSpace(volume: MonitoredVolume, nowMs: number): Promise<boolean> {
-    const { settings, distribution } = this.#config;
-    const { log, lockedVolume } = this.#options;
+    const { log } = this.#options;
     const { directory } = volume;
     let pressure = await this.#measureDiskPressure(volume, nowMs);
-    const purgeMessages =
-      pressure === 'ample'
-        ? []
-        : await purgeOldDataFiles(lockedVolume, settings.snapRetainCount, distribution.version);
-    for (const message of purgeMessages) {
-      log.write('info', message);
+    const purged = pressure === 'ample' ? undefined : await this.#purge();
+    if (purged !== undefined) {
+      log.write('info', describeEarlyPurge(purged));
       this.#lastPurgeMs = Date.now();
-      await this.#countFiles();
       pressure = await this.#measureDiskPressure(volume, nowMs);
     }
     if (pressure === 'full' && (await deleteReserveFile(directory))) {

@@ -13,11 +13,10 @@ import {
   MAIN_THREAD_DIED_PATTERN,
 } from '../diagnosis/zookeeper-errors.ts';
 import { ErrorLog } from '../jvm/error-log.ts';
-import { prepareSnapshots } from '../jvm/prepare-snapshots.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
 import { readVolumeState } from '../observation.ts';
 import { DIGEST_MISMATCH_PATTERN, detectLostTransactions } from '../startup/load-failure.ts';
-import { checkFallback, predictFallback } from '../startup/snapshot-fallback.ts';
+import { checkFallback } from '../startup/snapshot-fallback.ts';
 
 /** Matches the failure of the thread that writes the transaction log (SyncRequestProcessor). */
 const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
@@ -32,7 +31,7 @@ const MAX_STDERR_LENGTH = 16_384;
  */
 const MAIN_THREAD_GRACE_MS = 1_000;
 
-type MonitorContext = Pick<MemberContext, 'lockedVolume' | 'log' | 'signal' | 'state'>;
+type MonitorContext = Pick<MemberContext, 'log' | 'signal' | 'state'>;
 
 /**
  * Watches ZooKeeper's errors, and kills the server after an error that makes it unsafe or useless to keep running. The
@@ -81,20 +80,15 @@ export class FatalErrorMonitor {
   }
 
   /** Answers the Java extension (see `FallbackHandler`). The server exits after a no. */
-  async mayFallBack(loadedZxid: bigint | undefined): Promise<boolean> {
-    const { log, signal, state } = this.#context;
+  async mayFallBack(loadedZxid: bigint): Promise<boolean> {
+    const { log, state } = this.#context;
     this.#isFallbackUnconfirmed = true;
     try {
       // ZooKeeper also reloads its data after a failed or truncating sync, when the files are no longer those of the start.
       const current = { member: state.member, volume: readVolumeState(state.member) };
-      const finding = await (loadedZxid === undefined
-        ? predictFallback(current)
-        : checkFallback(current, loadedZxid, this.readErrorLog()));
+      const finding = await checkFallback(current, loadedZxid, this.readErrorLog());
       this.#loadFailure ??= finding;
       if (finding !== undefined) return false;
-      if (loadedZxid === undefined) await prepareSnapshots(this.#context);
-      // An exiting supervisor leaves the snapshots as they are.
-      if (signal.aborted) return false;
       this.#isFallbackUnconfirmed = false;
       return true;
     } catch (error) {

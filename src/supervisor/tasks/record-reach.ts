@@ -7,6 +7,7 @@ import type { DataDirListing, VolumeListing } from '../../storage/data-files.ts'
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { flushSnapshot, LogFollower } from '../../storage/io/durable-zxids.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
+import { flushRetainedSnapshots } from '../../storage/io/purge.ts';
 import { looksCompleteAsync } from '../../storage/io/read-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { compactZxids, coversZxid, formatReach, type Reach, readReach } from '../../storage/reach.ts';
@@ -35,6 +36,7 @@ export class ReachRecorder {
   #committedZxid: bigint | undefined;
   #isStandalone = false;
   #syncCount = 0;
+  #flushedName: string | undefined;
   #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
 
   constructor(context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>) {
@@ -50,6 +52,7 @@ export class ReachRecorder {
     const { data, log } = await this.#listVolume();
     const fileNames = [...data.snapshots, ...log.logs].map(({ name }) => name).join();
     const hasSameFiles = fileNames === this.#lastRecord.fileNames;
+    await this.#flushNewSnapshots(data);
     if (hasSameFiles && monotonicMs() - this.#lastRecord.atMs < RECORD_INTERVAL_MS) return;
     const syncCount = this.#syncCount;
     const committedZxid = await this.#queryCommittedZxid();
@@ -67,6 +70,14 @@ export class ReachRecorder {
     const isRecorded =
       isEpochStart(committedZxid) || readReach(state.volume.stateData).zxids.includes(committedZxid);
     this.#lastRecord = { fileNames, committedZxid: isRecorded ? committedZxid : -1n, atMs: monotonicMs() };
+  }
+
+  /** Without the extension, ZooKeeper may purge at any time. A snapshot is finished when the next one appears. */
+  async #flushNewSnapshots(data: DataDirListing): Promise<void> {
+    const newestName = data.snapshots[0]?.name;
+    if (newestName === this.#flushedName || isExtensionActive(this.#context.state.observation)) return;
+    await flushRetainedSnapshots(data);
+    this.#flushedName = newestName;
   }
 
   /** Remembers a zxid that the server has seen committed, for the next record. */

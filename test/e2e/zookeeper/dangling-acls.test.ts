@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { repairDanglingAcls } from '../../../src/storage/io/repair-acls.ts';
-import { findIntactSnapshot } from '../../../src/storage/io/scan-snapshot.ts';
+import { verifySnapshots } from '../../../src/storage/io/scan-snapshot.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { compressSnapshot, writeDataFile, writeVolume } from '../../support/data-files.ts';
 import { useJavaProgram } from '../../support/java-programs.ts';
@@ -37,7 +37,7 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))('a snapshot that l
         rmSync(snapshot);
       }
       const listing = listDataDir(directory);
-      await repairDanglingAcls({ data: listing, log: listing }, await findIntactSnapshot(listing));
+      await repairDanglingAcls({ data: listing, log: listing }, (await verifySnapshots(listing)).intact);
     }
     expect(await run(['plain', ...directories])).toEqual(allRight);
   });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { AclPatcher, AclResolver } from '../../../src/storage/dangling-acls.ts';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { repairDanglingAcls } from '../../../src/storage/io/repair-acls.ts';
-import { findIntactSnapshot } from '../../../src/storage/io/scan-snapshot.ts';
+import { verifySnapshots } from '../../../src/storage/io/scan-snapshot.ts';
 import { SnapshotScanner } from '../../../src/storage/snapshot-scanner.ts';
 import { compressSnapshot, START_MS, writeDataFile } from '../../support/data-files.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
@@ -29,7 +29,7 @@ function scan(chunks: readonly Uint8Array[]) {
 
 async function repair(directory: string) {
   const listing = listDataDir(directory);
-  return repairDanglingAcls({ data: listing, log: listing }, await findIntactSnapshot(listing));
+  return repairDanglingAcls({ data: listing, log: listing }, (await verifySnapshots(listing)).intact);
 }
 
 it.each([3, 7, 4_096])('missing ACLs are found and added in chunks of %d bytes', (size) => {

@@ -138,7 +138,7 @@ export const storageSettings = {
   }),
   purgeIntervalHours: defineSetting('ZK_PURGE_INTERVAL', purgeInterval, 24, {
     description:
-      'How often old snapshots and transaction logs are purged. 0 disables purging, which eventually fills the volume. Before ZooKeeper 3.10, the interval is rounded up to whole hours. From 3.10 on, it is limited to 596 hours.',
+      'How often old snapshots and transaction logs are purged. 0 disables purging, which eventually fills the volume. In zoo.cfg, the interval is rounded up to whole hours before ZooKeeper 3.10, and limited to 596 hours from 3.10 on.',
     zooCfg: { 'autopurge.purgeInterval': formatPurgeInterval },
   }),
 };

@@ -3,8 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { purgeOldDataFiles } from '../../../../src/storage/io/free-space.ts';
+import { purgeOldDataFiles } from '../../../../src/storage/io/purge.ts';
 import { hasFeature } from '../../../../src/zookeeper/features.ts';
+import { encodeSnapshot } from '../../../support/data-files.ts';
 import { lockVolume } from '../../../support/locked-volume.ts';
 import {
   getTestJavaHome,
@@ -15,6 +16,7 @@ import { seed } from '../../../support/seed.ts';
 import { createSeededRandom } from '../../../torture/plan/random.ts';
 
 const ROUNDS = 40;
+const SNAPSHOT = encodeSnapshot([]);
 const release = getTestZooKeeperVersion();
 /**
  * Whether this ZooKeeper version reads data files with a name suffix, such as `.bak`. ZooKeeper 3.4 does not read such
@@ -45,13 +47,13 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
       for (const name of files)
         writeFileSync(
           join(directory, 'version-2', name),
-          `ZKSN01234567${damaged.has(name) ? '' : '\0\0\0\x01/'}`,
+          damaged.has(name) ? SNAPSHOT.subarray(0, 50) : SNAPSHOT,
         );
     }
     const intactCount = new Set(snapshots.filter((name) => !damaged.has(name))).size;
-    // At startup, zk-entrypoint renames unusable snapshots. Add such a file to check that ZooKeeper's own purge deletes
-    // it.
-    if (intactCount >= 3) writeFileSync(join(zooKeeperDir, 'version-2/snapshot.unusable.5'), '');
+    // At startup, zk-entrypoint renames unusable snapshots. Both purges must delete such a file.
+    for (const directory of intactCount >= 3 ? [entrypointDir, zooKeeperDir] : [])
+      writeFileSync(join(directory, 'version-2/snapshot.unusable.5'), '');
     await purgeOldDataFiles(
       await lockVolume({ dataDir: entrypointDir, dataLogDir: entrypointDir }),
       keep,

@@ -6,6 +6,7 @@ import { estimateSnapshotBytes } from '../../../../src/storage/io/snapshot-sizes
 import { prepareSnapshots } from '../../../../src/supervisor/jvm/prepare-snapshots.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
+import { verifyMemberSnapshots } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
 import { parseZooKeeperVersion } from '../../../../src/zookeeper/version.ts';
 import {
   buildTxns,
@@ -43,11 +44,12 @@ async function createVolume(files: Record<string, Buffer>, version = '3.9.7') {
     path,
     read: () => readVolumeState(member),
     /** Returns the file names afterwards. */
-    async prepare(signal = new AbortController().signal) {
+    async prepare() {
       const state = new MemberState(
         createObservation({ ...member, config } as never, readVolumeState(member)),
       );
-      await prepareSnapshots({ lockedVolume: directories, log: { write() {} }, signal, state } as never);
+      const context = { lockedVolume: directories, log: { write() {} }, state };
+      await prepareSnapshots(context as never, await verifyMemberSnapshots(state.observation));
       return readdirSync(path).toSorted();
     },
   };
@@ -61,6 +63,7 @@ describe.each([
   it.each([
     ['a corrupt znode', compressSnapshot(CORRUPT, format)],
     ['a corrupt path length', compressSnapshot(flipBit(INTACT, INTACT.indexOf('/txn') - 1), format)],
+    ['a corrupt trailer', compressSnapshot(flipBit(INTACT, -20), format)],
   ])('with %s is renamed once, and then looks unfinished', async (_damage, bytes) => {
     const volume = await createVolume({ ...OLDER, [NEWEST + format]: bytes });
     expect(await volume.prepare()).toEqual(['snapshot.0', NEWEST + newSuffix]);
@@ -69,11 +72,8 @@ describe.each([
     expect(findNewestCompleteSnapshot(listDataDir(volume.directories.dataDir))?.file.name).toBe('snapshot.0');
   });
 
-  it.each([
-    ['is intact', INTACT],
-    ['is damaged only after its tree', flipBit(INTACT, -20)],
-  ])('keeps its name if it %s', async (_case, bytes) => {
-    const volume = await createVolume({ ...OLDER, [NEWEST + format]: compressSnapshot(bytes, format) });
+  it('keeps its name if it is intact', async () => {
+    const volume = await createVolume({ ...OLDER, [NEWEST + format]: compressSnapshot(INTACT, format) });
     expect(await volume.prepare()).toEqual(['snapshot.0', NEWEST + format]);
   });
 });
@@ -82,17 +82,8 @@ it.each<[string, Record<string, Buffer>]>([
   ['no snapshot is intact', { 'snapshot.0': CORRUPT, [NEWEST]: CORRUPT }],
   ['only an older snapshot is corrupt', { 'snapshot.0': CORRUPT, [NEWEST]: INTACT }],
   ['ZooKeeper skips the snapshot anyway', { 'snapshot.0': INTACT, [NEWEST]: CORRUPT.subarray(0, -9) }],
-  [
-    'only the checksum of gzip is wrong',
-    { 'snapshot.0': INTACT, [`${NEWEST}.gz`]: flipBit(compressSnapshot(INTACT, '.gz'), -6) },
-  ],
 ])('nothing is renamed if %s', async (_case, files) => {
   expect(await (await createVolume(files)).prepare()).toEqual(Object.keys(files));
-});
-
-it('nothing is renamed once the supervisor is exiting', async () => {
-  const volume = await createVolume({ ...OLDER, [NEWEST]: CORRUPT });
-  expect(await volume.prepare(AbortSignal.abort())).toEqual(['snapshot.0', NEWEST]);
 });
 
 it('every corrupt snapshot that ZooKeeper could try first is renamed', async () => {

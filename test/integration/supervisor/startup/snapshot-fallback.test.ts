@@ -1,7 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import { deleteHeaderlessLog } from '../../../../src/storage/io/read-data-files.ts';
+import { readReach } from '../../../../src/storage/reach.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { detectLostTransactions } from '../../../../src/supervisor/startup/load-failure.ts';
@@ -84,6 +86,23 @@ it.each(['JVMFLAGS', 'JAVA_TOOL_OPTIONS'])('a large znode is accepted if %s allo
     [name]: '-Djute.maxbuffer=0x400000',
   });
   expect(await predictFallback(observation)).toBeUndefined();
+});
+
+it.each<[string, Files, string | undefined]>([
+  ['is left to the volume checks, which an operator can override', { 'log.100000001': WHOLE_LOG }, undefined],
+  ['does not excuse a gap before a damaged snapshot', {}, 'ZK-VOLUME-005'],
+])('a lost end of the logs %s', async (_case, files, code) => {
+  const zxids = ['100000009', '200000007'];
+  const { member, volume } = await observe({ ...AFTER_SYNC, [OWN]: DAMAGED, ...files }, zxids);
+  const { dataDir, dataLogDir } = member.config.settings;
+  const contents = readVolumeContents(
+    { dataDir, dataLogDir },
+    member.config.distribution.version,
+    false,
+    readReach(volume.stateData),
+  );
+  expect(contents.gap).toMatchObject({ kind: 'lost-transactions', isAtEnd: true });
+  expect((await predictFallback({ member, volume: { ...volume, contents } }))?.code).toBe(code);
 });
 
 it('an intact snapshot that ZooKeeper has skipped is not reported as corrupt', async () => {

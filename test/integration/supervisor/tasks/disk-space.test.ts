@@ -7,6 +7,7 @@ import { FindingStore } from '../../../../src/findings/store.ts';
 import { RESERVE_FILE } from '../../../../src/storage/io/free-space.ts';
 import { DiskMonitor } from '../../../../src/supervisor/tasks/disk-space.ts';
 import { parseZooKeeperVersion } from '../../../../src/zookeeper/version.ts';
+import { encodeSnapshot } from '../../../support/data-files.ts';
 import { lockVolume } from '../../../support/locked-volume.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
@@ -16,9 +17,9 @@ const MIB = 1_048_576;
  * Creates a disk space monitor for a simulated volume. The returned `reportedCodes` array collects the
  * code of every problem that the monitor reports.
  */
-async function createMonitor(sizeMib = 1_000) {
+async function createMonitor(sizeMib = 1_000, purgeInterval = '0') {
   const directory = createTempDirectory();
-  const variables = { ZK_DATA_DIR: directory, ZK_DATA_LOG_DIR: directory };
+  const variables = { ZK_DATA_DIR: directory, ZK_DATA_LOG_DIR: directory, ZK_PURGE_INTERVAL: purgeInterval };
   const { settings } = readSettings({ variables, files: new Map() });
   const findingStore = new FindingStore(settings);
   const reportedCodes: string[] = [];
@@ -68,13 +69,49 @@ it('the file that reserves disk space for emergencies is deleted when the volume
   expect(existsSync(reserve)).toBe(false);
 });
 
-it('when disk space is low, old snapshots are deleted but the three newest complete ones are kept', async () => {
+const INTACT = encodeSnapshot([]);
+const SNAPSHOTS: Record<string, Buffer> = {
+  I: INTACT,
+  U: INTACT.subarray(0, 50),
+  C: Buffer.from(INTACT.toString('latin1').replace('xxx', 'xyx'), 'latin1'),
+};
+
+/** Writes snapshot.1 and so on. Each letter stands for one that is intact, unfinished or corrupt. */
+function writeSnapshots(directory: string, states: string): void {
+  mkdirSync(directory, { recursive: true });
+  for (const [index, state] of [...states].entries())
+    writeFileSync(join(directory, `snapshot.${index + 1}`), SNAPSHOTS[state] as Buffer);
+}
+
+it.each([
+  ['three complete snapshots', 'IIIUI', 2],
+  ['three snapshots if only the oldest of them is intact', 'IIICC', 3],
+  ['the last intact snapshot, but none before it', 'IICCC', 2],
+  ['an intact snapshot besides the newest, which ZooKeeper may overwrite', 'IICCI', 2],
+  ['everything if no snapshot is intact', 'CCCCC', 1],
+])('when disk space is low, the purge keeps %s', async (_kept, states, oldestKept) => {
   const { checkWithFreeSpace, snapshotDir } = await createMonitor();
-  mkdirSync(snapshotDir);
-  for (const zxid of [1, 2, 3, 4, 5])
-    writeFileSync(join(snapshotDir, `snapshot.${zxid}`), `ZKSN01234567${zxid === 4 ? '' : '\0\0\0\x01/'}`);
+  writeSnapshots(snapshotDir, states);
   await checkWithFreeSpace(90);
-  expect(readdirSync(snapshotDir).toSorted()).toEqual([2, 3, 4, 5].map((zxid) => `snapshot.${zxid}`));
+  const kept = [1, 2, 3, 4, 5].filter((zxid) => zxid >= oldestKept);
+  expect(readdirSync(snapshotDir).toSorted()).toEqual(kept.map((zxid) => `snapshot.${zxid}`));
+});
+
+it.each([
+  ['at once, and then once in each interval', '1000', [3, 5, 3]],
+  ['never if the interval is 0', '0', [6, 6, 6]],
+])('with ample space, old files are purged %s', async (_when, interval, expectedCounts) => {
+  const { checkWithFreeSpace, monitor, snapshotDir } = await createMonitor(1_000, interval);
+  writeSnapshots(snapshotDir, '');
+  writeFileSync(join(snapshotDir, 'snapshot.unusable.9'), INTACT);
+  const counts: number[] = [];
+  for (const hours of [0, 999, 1_000]) {
+    writeSnapshots(snapshotDir, 'IIIII');
+    await checkWithFreeSpace(900, hours * 3_600_000);
+    counts.push(readdirSync(snapshotDir).length);
+  }
+  expect(counts).toEqual(expectedCounts);
+  expect(monitor.getResourceUsage().lastPurgeMs).toBeUndefined();
 });
 
 it('the time until the volume is full is extrapolated from successive measurements of free space', async () => {

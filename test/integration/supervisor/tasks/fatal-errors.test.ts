@@ -87,7 +87,8 @@ it('if the supervisor cannot watch ZooKeeper’s error log, it only logs a warni
 });
 
 /** Starts a monitor for a member that loads a snapshot of epoch 1 and a log of epoch 3. */
-async function startLoadingMonitor(signal = new AbortController().signal, files = {}) {
+async function startLoadingMonitor(files = {}) {
+  const { signal } = new AbortController();
   const confDir = createTempDirectory();
   const directories = getDataDirectories(createTempDirectory());
   writeVolume(directories, {
@@ -100,7 +101,10 @@ async function startLoadingMonitor(signal = new AbortController().signal, files 
     ZK_DATA_DIR: directories.dataDir,
     ZK_DATA_LOG_DIR: directories.dataLogDir,
   });
-  const observation = createObservation(member, readVolumeState(member));
+  const observation = {
+    ...createObservation(member, readVolumeState(member)),
+    expectedSnapshotZxid: 0x100000003n,
+  };
   const signals: string[] = [];
   const jvm = { send: (name: string) => signals.push(name), killGroup: () => signals.push('SIGKILL') };
   const monitor = new FatalErrorMonitor(
@@ -108,7 +112,7 @@ async function startLoadingMonitor(signal = new AbortController().signal, files 
     { phase: 'starting', jvm } as unknown as Lifecycle,
   );
   monitor.watchErrorLog();
-  return { monitor, signals, path: join(confDir, 'severe.log') };
+  return { signals, path: join(confDir, 'severe.log') };
 }
 
 it.each([
@@ -124,19 +128,9 @@ it.each([
   },
 );
 
-it('a server whose extension has failed may not start once the supervisor is exiting', async () => {
-  const controller = new AbortController();
-  const { monitor } = await startLoadingMonitor(controller.signal);
-  expect(await monitor.mayFallBack(undefined)).toBe(true);
-  const answer = monitor.mayFallBack(undefined);
-  controller.abort();
-  expect(await answer).toBe(false);
-});
-
-it('without the extension, a digest mismatch is judged by the snapshot that ZooKeeper can load', async () => {
+it('a digest mismatch is judged by the snapshot that ZooKeeper can load', async () => {
   const tooLarge = encodeSnapshot(buildTxns(3, 1, 1), { dataBytes: 3_000_000 });
-  const { monitor, signals, path } = await startLoadingMonitor(undefined, { 'snapshot.300000002': tooLarge });
-  expect(await monitor.mayFallBack(undefined)).toBe(true);
+  const { signals, path } = await startLoadingMonitor({ 'snapshot.300000002': tooLarge });
   appendFileSync(path, `First digest mismatch on txn: 7,1,${0x300000001},0,1\n`);
   await expect.poll(() => signals.length).toBeGreaterThan(1);
   expect(signals).toContain('SIGKILL');

@@ -1,0 +1,264 @@
+/**
+ * One server and its volume. ZooKeeper is a model, but every decision is made by the supervisor's own code: the startup
+ * checks, the preparation of the snapshots, the record in the state file, and the purge.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Finding, hasErrors } from '../../../../src/findings/finding.ts';
+import { purgeOldDataFiles } from '../../../../src/storage/io/purge.ts';
+import { checkTruncatedSnapshots } from '../../../../src/storage/snapshot-findings.ts';
+import type { MemberContext } from '../../../../src/supervisor/context.ts';
+import { writeStartupFiles } from '../../../../src/supervisor/jvm/launch.ts';
+import { MemberState } from '../../../../src/supervisor/member-state.ts';
+import { type MemberDescription, readVolumeState } from '../../../../src/supervisor/observation.ts';
+import { checkFallback, predictFallback } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
+import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
+import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
+import { buildTxns, type Compression, makeTestZxid, type Txn } from '../../../support/data-files.ts';
+import { createMember, createObservation } from '../../../unit/supervisor/startup/member.ts';
+import { type Damage, Disk } from './disk.ts';
+
+export interface ServerKind {
+  readonly mode: 'standalone' | 'member' | 'member with the extension';
+  readonly compression: Compression;
+}
+
+export type Step =
+  | { readonly is: 'write' | 'snapshot' | 'SNAP sync' | 'restart' | 'writeback' }
+  /** The supervisor looks at the volume, as it does once a second. */
+  | { readonly is: 'poll' }
+  | { readonly is: 'supervisor purge' | 'ZooKeeper purge' }
+  | { readonly is: 'election'; readonly leads: boolean }
+  | { readonly is: 'kill'; readonly during: 'nothing' | 'a write' | 'a snapshot' }
+  | { readonly is: 'power loss'; readonly leaves: 'emptied' | 'cut' }
+  /** The server is stopped, and the files at these positions, counted from the newest, are damaged. */
+  | { readonly is: 'damaged snapshots'; readonly positions: readonly number[]; readonly damage: Damage }
+  | { readonly is: 'removed log'; readonly position: number };
+
+/** Ends a history, because the server cannot start and is right not to. */
+export class Refusal extends Error {}
+
+export class ModelServer {
+  readonly disk: Disk;
+  readonly #kind: ServerKind;
+  readonly #member: MemberDescription;
+  #run: { context: MemberContext; recorder: ReachRecorder; purges: boolean } | undefined;
+  #epoch = 0;
+  /** Every write that this server has acknowledged, to a client or to its leader. */
+  #acknowledged: Txn[] = [];
+  #openLog: Txn[] = [];
+  #isEpochRecorded = true;
+  /** The snapshot at which the supervisor has begun a new record, because a crash had kept it from recording an epoch. */
+  #recordStart = 0n;
+
+  static async create(kind: ServerKind, directory: string, clientPort: number): Promise<ModelServer> {
+    const member = await createMember({
+      ZK_REPLICAS: kind.mode === 'standalone' ? '1' : '3',
+      ZK_CLIENT_PORT: `${clientPort}`,
+      ZK_DATA_DIR: join(directory, 'data'),
+      ZK_DATA_LOG_DIR: join(directory, 'data'),
+      ZK_CONF_DIR: join(directory, 'conf'),
+      ZK_LOG_DIR: join(directory, 'logs'),
+    });
+    const extension = kind.mode === 'member with the extension' ? { jar: 'extension.jar' } : undefined;
+    const input = { ...member.config.input, extension };
+    return new ModelServer(kind, { ...member, config: { ...member.config, input } } as MemberDescription);
+  }
+
+  private constructor(kind: ServerKind, member: MemberDescription) {
+    this.#kind = kind;
+    this.#member = member;
+    this.disk = new Disk(join(member.config.settings.dataDir, 'version-2'), kind.compression);
+    mkdirSync(this.disk.path, { recursive: true });
+  }
+
+  /** Starts a new server, and lets it run until its first write is recorded. */
+  async bootstrap(): Promise<void> {
+    this.disk.writeSnapshot(0n, []);
+    await this.#start();
+    for (const is of ['write', 'poll', 'writeback'] as const) await this.apply({ is });
+  }
+
+  formatSrvr(): string {
+    const mode = this.#isStandalone ? 'standalone' : 'follower';
+    return `Zookeeper version: 3.9.6\nZxid: 0x${this.#zxid.toString(16)}\nMode: ${mode}\nNode count: 5\n`;
+  }
+
+  /** @throws Refusal, or another error if the supervisor has broken a rule */
+  async apply(step: Step): Promise<void> {
+    const { disk } = this;
+    switch (step.is) {
+      case 'write':
+        return this.#write();
+      case 'snapshot':
+        return void this.#writeAndSnapshot();
+      case 'writeback':
+        return disk.flush();
+      case 'election':
+        return this.#elect(step.leads);
+      case 'SNAP sync':
+        return this.#receiveSnapshot();
+      case 'poll':
+        return this.#poll();
+      case 'supervisor purge': {
+        const { settings, distribution } = this.#member.config;
+        await purgeOldDataFiles(settings as never, settings.snapRetainCount, distribution.version);
+        return this.#checkDeletions();
+      }
+      case 'ZooKeeper purge':
+        // The second before the supervisor's next look is a documented window.
+        await this.#poll();
+        if (this.#run?.purges && this.#kind.mode !== 'member with the extension') disk.purgeLikeZooKeeper();
+        return this.#checkDeletions();
+      case 'restart':
+        await this.#stop();
+        break;
+      case 'kill':
+        if (step.during === 'a write') disk.writeLog(this.#openLog, this.#createTxn());
+        if (step.during === 'a snapshot') disk.damage(this.#writeAndSnapshot(), 'cut');
+        break;
+      case 'power loss':
+        for (const file of disk.snapshots) if (!file.isFlushed) disk.damage(file, step.leaves);
+        disk.flush();
+        break;
+      case 'damaged snapshots':
+        await this.#stop();
+        for (const file of disk.snapshots.filter((_, index) => step.positions.includes(index)))
+          disk.damage(file, step.damage);
+        break;
+      case 'removed log':
+        await this.#stop();
+        for (const file of disk.logs.slice(step.position, step.position + 1)) disk.damage(file, 'removed');
+    }
+    await this.#start();
+  }
+
+  get #isStandalone(): boolean {
+    return this.#kind.mode === 'standalone';
+  }
+
+  /** The last transaction, or the start of the epoch if that has none yet. */
+  get #zxid(): bigint {
+    const [last, start] = [this.#acknowledged.at(-1)?.zxid ?? 0n, makeTestZxid(this.#epoch, 0)];
+    return last > start ? last : start;
+  }
+
+  #createTxn(): Txn {
+    const counter = Number(this.#zxid & 0xffff_ffffn) + 1;
+    return buildTxns(this.#epoch, counter, counter)[0] as Txn;
+  }
+
+  #write(): void {
+    const txn = this.#createTxn();
+    this.#acknowledged.push(txn);
+    this.#openLog.push(txn);
+    this.disk.writeLog([...this.#openLog]);
+  }
+
+  #writeAndSnapshot() {
+    this.#write();
+    this.#openLog = [];
+    return this.#snapshot();
+  }
+
+  #snapshot() {
+    return this.disk.writeSnapshot(this.#acknowledged.at(-1)?.zxid ?? 0n, [...this.#acknowledged]);
+  }
+
+  #elect(leads: boolean): void {
+    if (this.#isStandalone) return;
+    if (leads) this.#snapshot();
+    this.#epoch += 1;
+    this.#isEpochRecorded = false;
+    for (const name of ['acceptedEpoch', 'currentEpoch'])
+      writeFileSync(join(this.disk.path, name), `${this.#epoch}`);
+  }
+
+  /** The member gets writes that it never logs. ZooKeeper flushes this one snapshot itself. */
+  async #receiveSnapshot(): Promise<void> {
+    if (this.#isStandalone) return;
+    if (this.#kind.mode === 'member with the extension') await this.#run?.recorder.expectSnapshot();
+    for (let count = 0; count < 2; count += 1) this.#acknowledged.push(this.#createTxn());
+    this.#snapshot().isFlushed = true;
+    this.#openLog = [];
+    this.#elect(false);
+  }
+
+  async #poll(): Promise<void> {
+    await this.#run?.recorder.poll();
+    this.#isEpochRecorded = true;
+  }
+
+  async #stop(): Promise<void> {
+    if (this.#run === undefined) return;
+    const { context, recorder } = this.#run;
+    await context.stateFile.recordExit({ isClean: true, reach: await recorder.measureAfterExit() });
+    this.#isEpochRecorded = true;
+  }
+
+  async #start(): Promise<void> {
+    const base = this.disk.load()?.snapshot.zxid;
+    const isComplete = base !== undefined && this.#listMissing().length === 0;
+    const refusal = (await this.#runSupervisor()) ?? (await this.#askAboutFallback());
+    if (refusal !== undefined) {
+      // As documented, a truncated log from before the record began counts as a gap.
+      const isDocumented = (base ?? 0n) < this.#recordStart && /torn-log|truncated or corrupt/.test(refusal);
+      if (isComplete && !isDocumented) throw new Error(`a complete volume was refused: ${refusal}`);
+      throw new Refusal(refusal);
+    }
+    if (this.#run?.purges) this.disk.purgeLikeZooKeeper();
+    this.#checkDeletions();
+    if (base === undefined) throw new Refusal('ZooKeeper finds no valid snapshot');
+    const missing = this.#listMissing().map((zxid) => zxid.toString(16));
+    if (missing.length > 0) throw new Error(`the server has started without ${missing}`);
+    if (!this.#isEpochRecorded) this.#recordStart = base;
+    this.#openLog = [];
+    if (this.#isStandalone) this.#snapshot();
+    else this.#elect(false);
+  }
+
+  /** Runs the supervisor up to the launch of the JVM. Returns the reason if it refuses. */
+  async #runSupervisor(): Promise<string | undefined> {
+    const member = this.#member;
+    const { settings, distribution } = member.config;
+    const state = new MemberState(createObservation(member, readVolumeState(member)));
+    const { contents } = state.volume;
+    if (contents.gap !== undefined) return contents.gap.kind;
+    const findings: Finding[] = [...checkTruncatedSnapshots(contents, distribution.version)];
+    const fallbackFinding = await predictFallback(state.observation);
+    if (fallbackFinding !== undefined) findings.push(fallbackFinding);
+    const scope = { log: { write() {} }, signal: new AbortController().signal };
+    const stateFile = new StateFileWriter(state, settings as never, scope as never);
+    const context = { ...scope, state, stateFile, lockedVolume: settings } as unknown as MemberContext;
+    const findingStore = { report: (reported: Finding[]) => findings.push(...reported) };
+    if (!hasErrors(findings)) await writeStartupFiles(context, findingStore as never, {} as never);
+    if (hasErrors(findings)) return findings[0]?.problem;
+    this.#checkDeletions();
+    // Even a server with the extension purges like this if the extension fails to load.
+    const purges = !readFileSync(join(settings.confDir, 'zoo.cfg'), 'utf8').includes('purgeInterval=0');
+    this.#run = { context, recorder: new ReachRecorder(context), purges };
+    return undefined;
+  }
+
+  /** The extension asks if ZooKeeper has not loaded the newest snapshot (TrackedDatabase.java). */
+  async #askAboutFallback(): Promise<string | undefined> {
+    const loaded = this.disk.load()?.snapshot;
+    const newest = this.disk.snapshots.find((file) => file.looksComplete || file.name.includes('.corrupt'));
+    if (this.#kind.mode !== 'member with the extension' || !loaded || loaded === newest) return undefined;
+    const member = this.#member;
+    return (await checkFallback({ member, volume: readVolumeState(member) }, loaded.zxid))?.problem;
+  }
+
+  #listMissing(): bigint[] {
+    const loaded = new Set(this.disk.load()?.txns.map(({ zxid }) => zxid));
+    return this.#acknowledged.map(({ zxid }) => zxid).filter((zxid) => !loaded.has(zxid));
+  }
+
+  /** A snapshot or log is deleted only when a newer snapshot is intact and flushed. */
+  #checkDeletions(): void {
+    for (const { name, zxid } of this.disk.refresh()) {
+      const isReplaced = this.disk.snapshots.some((file) => file.zxid > zxid && file.txns && file.isFlushed);
+      if (!isReplaced) throw new Error(`${name} was deleted, but no newer snapshot is intact and flushed`);
+    }
+  }
+}
