@@ -81,6 +81,7 @@ function formatRepeatCommand({
   hasFullHeap,
   isPlain,
   hasTls,
+  hasFrequentPurges,
   operator,
 }: Flags): string {
   const { commands, membership, build } = operator ?? {};
@@ -94,7 +95,7 @@ function formatRepeatCommand({
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
-  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''}${hasFullHeap ? ' --full-heap' : ''}${isPlain ? ' --plain' : ''}${hasTls ? ' --tls' : ''} --seed ${seed} --release ${release}`;
+  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''}${hasFullHeap ? ' --full-heap' : ''}${isPlain ? ' --plain' : ''}${hasTls ? ' --tls' : ''}${hasFrequentPurges ? ' --frequent-purges' : ''} --seed ${seed} --release ${release}`;
 }
 
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');
