@@ -16,7 +16,7 @@ export interface EpochFiles {
  * Parses the content of an epoch file as ZooKeeper does, which passes its first line to Long.parseLong
  * (QuorumPeer.readLongFromFile). The value can be -1, which a server without data writes.
  */
-function parseEpoch(text: string | undefined): bigint | undefined {
+export function parseEpoch(text: string | undefined): bigint | undefined {
   const [firstLine = ''] = text?.split(/[\r\n]/, 1) ?? [];
   if (!/^[-+]?\d{1,40}$/.test(firstLine)) return undefined;
   const epoch = BigInt(firstLine.replace('+', ''));

@@ -70,11 +70,19 @@ export async function summarizeSnapshotFile(
   directory: string,
   file: DataFile,
 ): Promise<SnapshotSummary | undefined> {
+  const result = await verifySnapshotFile(directory, file);
+  return typeof result === 'string' ? undefined : result;
+}
+
+async function verifySnapshotFile(
+  directory: string,
+  file: DataFile,
+): Promise<SnapshotSummary | 'corrupt' | 'unreadable'> {
   const path = join(directory, file.name);
   try {
     const { ino, size, ctimeMs } = await promises.stat(path);
     const key = [path, ino, size, ctimeMs].join(' ');
-    if (corruptFileKeys.has(key)) return undefined;
+    if (corruptFileKeys.has(key)) return 'corrupt';
     if (lastIntactFile?.key === key) {
       const { summary } = lastIntactFile;
       lastIntactFile = undefined;
@@ -83,9 +91,9 @@ export async function summarizeSnapshotFile(
     const summary = await scanSnapshot(file, readChunksAsync(path));
     if (summary === undefined) corruptFileKeys.add(key);
     else lastIntactFile = { key, summary };
-    return summary;
+    return summary ?? 'corrupt';
   } catch {
-    return undefined;
+    return 'unreadable';
   }
 }
 
@@ -115,9 +123,12 @@ export async function verifySnapshots(
     // Snapshots of the same zxid have no defined order.
     if (intact !== undefined && file.zxid < intact.file.zxid) break;
     if (!(await looksCompleteAsync(path, file))) continue;
-    const summary = await summarizeSnapshotFile(path, file);
-    if (summary === undefined) corrupt.push(file);
-    else if (summary.largestZnodeBytes <= maxRecordBytes) intact ??= { file, summary };
+    // A read error may pass, and says nothing about the contents.
+    let summary = await verifySnapshotFile(path, file);
+    if (summary === 'unreadable') summary = await verifySnapshotFile(path, file);
+    if (summary === 'corrupt') corrupt.push(file);
+    else if (summary !== 'unreadable' && summary.largestZnodeBytes <= maxRecordBytes)
+      intact ??= { file, summary };
   }
   return { intact, corrupt };
 }

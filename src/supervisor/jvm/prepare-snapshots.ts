@@ -1,22 +1,30 @@
 import { hideCorruptSnapshot } from '../../storage/io/corrupt-snapshots.ts';
-import { flushRetainedSnapshots } from '../../storage/io/purge.ts';
+import { flushRetainedSnapshots, verifyAndFlush } from '../../storage/io/purge.ts';
 import type { VerifiedSnapshots } from '../../storage/io/scan-snapshot.ts';
 import type { MemberContext } from '../context.ts';
 
 /**
  * ZooKeeper purges as soon as it starts, unless the extension loads. This flushes the snapshots that it keeps. Returns
- * false if the intact snapshot is not among them, so that its purge has to be turned off.
+ * false if no intact snapshot would remain, so that its purge has to be turned off.
  */
 export async function makeZooKeeperPurgeSafe(
   { log, state }: Pick<MemberContext, 'log' | 'state'>,
   { intact }: VerifiedSnapshots,
 ): Promise<boolean> {
-  const { data } = state.volume.contents.listing;
+  const { listing } = state.volume.contents;
+  const { data } = listing;
   if (data.snapshots.length === 0 || state.member.config.settings.purgeIntervalHours === 0) return true;
-  if ((await flushRetainedSnapshots(data)).some((file) => file === intact?.file)) return true;
+  const retained = await flushRetainedSnapshots(data);
+  if (intact !== undefined && retained.includes(intact.file)) {
+    // Without a later transaction, the server overwrites that snapshot in place, so it takes a second one.
+    const isOverwritten = listing.log.logs.every(({ zxid }) => zxid <= intact.file.zxid);
+    if (!isOverwritten || data.snapshots.length <= retained.length) return true;
+    for (const file of retained)
+      if (file.zxid < intact.file.zxid && (await verifyAndFlush(data, file))) return true;
+  }
   log.write(
     'info',
-    'none of the three newest snapshots is intact and on disk, so only the supervisor purges old files until the next start',
+    'too few of the three newest snapshots are intact and on disk, so only the supervisor purges old files until the next start',
   );
   return false;
 }

@@ -174,14 +174,15 @@ export class DiskMonitor {
     const { log } = this.#options;
     const { directory } = volume;
     let pressure = await this.#measureDiskPressure(volume, nowMs);
+    // The reserve file goes first, because a purge has to read a whole snapshot before it frees anything.
+    if (pressure === 'full' && (await deleteReserveFile(directory))) {
+      log.write('warn', `${directory} is nearly full, so its reserve file was deleted to free space`);
+      pressure = await this.#measureDiskPressure(volume, nowMs);
+    }
     const purged = pressure === 'ample' ? undefined : await this.#purge();
     if (purged !== undefined) {
       log.write('info', describeEarlyPurge(purged));
       this.#lastPurgeMs = Date.now();
-      pressure = await this.#measureDiskPressure(volume, nowMs);
-    }
-    if (pressure === 'full' && (await deleteReserveFile(directory))) {
-      log.write('warn', `${directory} is nearly full, so its reserve file was deleted to free space`);
       pressure = await this.#measureDiskPressure(volume, nowMs);
     }
     if (pressure === 'ample') await this.#ensureReserveFile(volume);

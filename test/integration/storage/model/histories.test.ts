@@ -103,6 +103,14 @@ describe.each<ServerKind['mode']>(['standalone', 'member', 'member with the exte
       ],
     ],
     [
+      'two damaged snapshots, and a crash while the next start rewrites the newest',
+      [
+        ...repeat(3, { is: 'snapshot' }),
+        { is: 'damaged snapshots', positions: [1, 2], damage: 'cut' },
+        { is: 'damaged snapshots', positions: [0], damage: 'cut' },
+      ],
+    ],
+    [
       'a kill during a write, and another during a snapshot',
       [{ is: 'kill', during: 'a write' }, { is: 'kill', during: 'a snapshot' }, { is: 'restart' }],
     ],

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { promises, readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { listDataDir } from '../../../../src/storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot } from '../../../../src/storage/io/read-data-files.ts';
 import { estimateSnapshotBytes } from '../../../../src/storage/io/snapshot-sizes.ts';
@@ -126,4 +126,21 @@ it('a renamed snapshot is not taken for a compressed one, which would lengthen i
   const volume = await createVolume({ 'snapshot.5': INTACT, [NEWEST]: CORRUPT });
   await volume.prepare();
   expect(estimateSnapshotBytes(volume.directories.dataDir)).toBe(INTACT.length);
+});
+
+it.each([
+  ['once', 1],
+  ['always', Number.POSITIVE_INFINITY],
+])('an intact snapshot that %s has a read error keeps its name', async (_how, failures) => {
+  const volume = await createVolume({ ...OLDER, [NEWEST]: INTACT });
+  const { stat } = promises;
+  let count = 0;
+  const spy = vi.spyOn(promises, 'stat').mockImplementation(async (path) => {
+    if (String(path).endsWith(NEWEST) && ++count <= failures)
+      throw Object.assign(new Error('EIO'), { code: 'EIO' });
+    return stat(path);
+  });
+  onTestFinished(() => spy.mockRestore());
+  expect(await volume.prepare()).toEqual(['snapshot.0', NEWEST]);
+  expect(count).toBeGreaterThan(0);
 });

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ResolvedConfig } from '../../../../src/config/resolve.ts';
@@ -113,6 +113,36 @@ it.each([
   expect(counts).toEqual(expectedCounts);
   expect(monitor.getResourceUsage().lastPurgeMs).toBeUndefined();
 });
+
+it('an entry that cannot be deleted keeps neither the other files nor the reserve file from being deleted', async () => {
+  const { checkWithFreeSpace, snapshotDir, reserve } = await createMonitor();
+  writeSnapshots(snapshotDir, 'IIIII');
+  mkdirSync(join(snapshotDir, 'snapshot.2.saved'));
+  rmSync(join(snapshotDir, 'snapshot.2'));
+  writeFileSync(reserve, 'x');
+  await expect(checkWithFreeSpace(5)).rejects.toThrow('snapshot.2.saved');
+  expect([existsSync(join(snapshotDir, 'snapshot.1')), existsSync(reserve)]).toEqual([false, false]);
+});
+
+it.each([
+  ['unfinished', '1', 'snapshot.1'],
+  ['finished', '2', 'snapshot.200000001'],
+])(
+  'the purge relies on snapshots from the leader only if the sync has finished: %s',
+  async (_sync, currentEpoch, oldest) => {
+    const { checkWithFreeSpace, snapshotDir } = await createMonitor();
+    writeSnapshots(snapshotDir, 'I');
+    for (const counter of [1, 2, 3]) writeFileSync(join(snapshotDir, `snapshot.20000000${counter}`), INTACT);
+    writeFileSync(join(snapshotDir, 'acceptedEpoch'), '2');
+    writeFileSync(join(snapshotDir, 'currentEpoch'), currentEpoch);
+    await checkWithFreeSpace(90);
+    expect(
+      readdirSync(snapshotDir)
+        .filter((name) => name.startsWith('snapshot'))
+        .toSorted()[0],
+    ).toBe(oldest);
+  },
+);
 
 it('the time until the volume is full is extrapolated from successive measurements of free space', async () => {
   const { checkWithFreeSpace, monitor } = await createMonitor();
