@@ -71,6 +71,9 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   const checks = [{ name: 'not-stopping', problem: stoppingProblem }, checkJvm(input)];
   if (listFailedChecks(checks).length === 0)
     checks.push(requiresQuorum ? { name: 'serving', problem: explainUnready(input) } : checkRuok(input));
+  // A standalone server opens that port only after it has loaded its data (ZooKeeperServerMain.runFromConfig).
+  const tlsPort = input.findUnopenedTlsPort?.();
+  if (tlsPort !== undefined) checks.push({ name: 'tls', problem: `the TLS port ${tlsPort} is not open yet` });
   // A Ready pod counts toward the PodDisruptionBudget, which would then allow the eviction of a voter too many. But with
   // ruok, the StatefulSet may be OrderedReady, and would not finish a scale-down while two of its pods are not Ready.
   if (input.isRemoved && (requiresQuorum || input.isPodKept))

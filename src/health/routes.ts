@@ -114,6 +114,7 @@ function evaluateCombinedProbe(state: RouteInput): ProbeEvaluation {
         readiness: 'ruok',
         turnsClientsAway: false,
         firstJoinProblem: undefined,
+        findUnopenedTlsPort: undefined,
       });
 }
 

@@ -92,6 +92,8 @@ export interface SupervisorSnapshot {
   readonly isPodKept?: boolean | undefined;
   /** Set while a migrated member has yet to join the servers that still run another image. */
   readonly firstJoinProblem?: string | undefined;
+  /** Returns the TLS port for clients if the server has opened its plaintext port, but not yet that one. */
+  readonly findUnopenedTlsPort?: (() => number | undefined) | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -182,6 +184,7 @@ export interface ProbeInput
     | 'isRemoved'
     | 'isPodKept'
     | 'firstJoinProblem'
+    | 'findUnopenedTlsPort'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

@@ -101,6 +101,7 @@ export class HealthEndpoint {
   #configFingerprint: string | undefined;
   #fallbackPort: number | undefined;
   #access: readonly PortAccess[] | undefined;
+  #hasOpenedTlsPort = false;
   #lastBackupMs: number | undefined;
   /** The temporary listener that answers on the client port until the JVM starts. */
   #standIn: ClientPortStandIn | undefined;
@@ -290,6 +291,18 @@ export class HealthEndpoint {
     return [...collectRuntimeMetrics(pid), ...buildBackupMetrics(this.#lastBackupMs, expectedSinceMs)];
   }
 
+  /** Reads the JVM's sockets, because ZooKeeper would count a test connection as a failed handshake. */
+  #findUnopenedTlsPort(pid: number): number | undefined {
+    const tlsPort = this.#access?.find(({ name }) => name === 'client-tls')?.port;
+    if (tlsPort === undefined || this.#hasOpenedTlsPort) return undefined;
+    const openPorts = this.#listSockets(pid).map(({ port }) => port);
+    this.#hasOpenedTlsPort = openPorts.includes(tlsPort);
+    // Without the plaintext port, either that fails the probe, or the sockets cannot be read.
+    return !this.#hasOpenedTlsPort && openPorts.includes(this.#resolution.settings.clientPort)
+      ? tlsPort
+      : undefined;
+  }
+
   #getPendingStop(): PendingStop | undefined {
     if (this.#sources.isWaitingToStop()) return 'shutdown';
     const { phase } = this.#sources.lifecycle;
@@ -350,6 +363,7 @@ export class HealthEndpoint {
       turnsClientsAway: monitors.replicaMonitor.turnsClientsAway,
       isRemoved: member && isRemovedMember(member.state.observation, member.membership.wasMember),
       firstJoinProblem: member?.state.observation.hasServed ? undefined : member?.state.firstJoinProblem,
+      findUnopenedTlsPort: pid === undefined ? undefined : () => this.#findUnopenedTlsPort(pid),
       isPodKept: member?.membership.isPodKept,
       findings: this.#resolution.findingStore.findings,
       configFingerprint: this.#configFingerprint,
