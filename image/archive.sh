@@ -24,6 +24,8 @@ if [ "$certificates" != - ]; then
 fi
 # The JVM writes the archive while it exits, which can exceed the default timeout on a busy machine.
 export ZK_STOP_TIMEOUT=300s
+# An archive is valid only for class paths that begin with its own, and a server may run without the extension.
+export ZK_EXTENSION=false
 rm -f "$archive"
 JVMFLAGS="-XX:ArchiveClassesAtExit=$archive" "$program" start >"$log_file" 2>&1 &
 supervisor=$!

@@ -1,6 +1,7 @@
 /**
  * Decides whether the server runs with the Java extension (the directory extension/ of the repository), which lets a
- * leader sync followers from its transaction log and serve without writing a snapshot first.
+ * leader sync followers from its transaction log and serve without writing a snapshot first, and makes TLS connections
+ * cheap.
  */
 
 import { createFinding, type Finding } from '../findings/finding.ts';
@@ -8,7 +9,8 @@ import { hasFeature } from '../zookeeper/features.ts';
 import { formatZooKeeperVersion, isNewerReleaseLine, NEWEST_TESTED_VERSION } from '../zookeeper/version.ts';
 import type { Machine } from './machine.ts';
 import type { ZooCfgInput } from './render/entry.ts';
-import type { ExtensionChoice } from './render/plan-input.ts';
+import type { ExtensionChoice, PlanInput } from './render/plan-input.ts';
+import { usesNetty } from './settings/tls.ts';
 
 /** The Java version that scripts/build-extension compiles for. */
 const MIN_JAVA_VERSION = 11;
@@ -18,16 +20,29 @@ const CLASS_PATH_FLAG_PATTERN = /^(-cp|-classpath|--class-path|-Djava\.class\.pa
 export const EXTENSION_FAILURE_PATTERN = /^the zk-entrypoint extension was not loaded: (.*)\n/m;
 
 /**
- * Returns the extension's jar, or the reason why it is not used. Returns undefined if the question does not arise, as
- * for a standalone server, which has neither a leader nor followers.
+ * Returns the extension's jar, or the reason why it is not used. A standalone server has neither a leader nor
+ * followers, so it runs only the part of the extension that handles TLS connections.
  */
 export function chooseExtension(
   machine: Pick<Machine, 'findExtension'>,
-  { settings, ensemble, distribution, flags = [] }: ZooCfgInput,
+  input: ZooCfgInput,
+  javaVersion: number | undefined,
+): Pick<PlanInput, 'extension' | 'tlsOnlyExtensionJar'> {
+  const { settings, ensemble } = input;
+  if (ensemble === undefined) return {};
+  if (ensemble.members.length > 1 || settings.membership !== 'static')
+    return { extension: findUsableExtension(machine, input, javaVersion) };
+  return usesNetty(settings)
+    ? { tlsOnlyExtensionJar: findUsableExtension(machine, input, javaVersion)?.jar }
+    : {};
+}
+
+/** Returns undefined if the installation is unknown. */
+function findUsableExtension(
+  machine: Pick<Machine, 'findExtension'>,
+  { settings, distribution, flags = [] }: ZooCfgInput,
   javaVersion: number | undefined,
 ): ExtensionChoice | undefined {
-  if (ensemble === undefined || (ensemble.members.length < 2 && settings.membership === 'static'))
-    return undefined;
   if (machine.findExtension === undefined || distribution?.assumed !== false) return undefined;
   if (!settings.extension) return {};
   const { version } = distribution;
@@ -44,7 +59,7 @@ export function chooseExtension(
 export function createExtensionFinding(problem: string): Finding {
   return createFinding('ZK-DISTRIBUTION-012', {
     subject: 'ZK_EXTENSION',
-    problem: `ZooKeeper runs without the extension, because ${problem}; with much data, leader changes and restarts take longer`,
+    problem: `ZooKeeper runs without the extension, because ${problem}; with much data or many TLS clients, leader changes and restarts take longer`,
     remedy: 'use the zk-entrypoint image, or set ZK_EXTENSION=false to hide this note',
   });
 }

@@ -145,14 +145,16 @@ export async function resolveConfig(
   // Build the zoo.cfg entries.
   const isInitLimitSet = (origins.get('initLimitTicks')?.kind ?? 'default') !== 'default';
   const flags = listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument);
-  const extension = chooseExtension(machine, { settings, ensemble, distribution, flags }, jvm.java);
+  const extensionChoice = chooseExtension(machine, { settings, ensemble, distribution, flags }, jvm.java);
+  const { extension } = extensionChoice;
   const renderInput = {
-    extension,
+    ...extensionChoice,
     settings,
     ensemble,
     distribution,
     java: javaPath,
     heapBytes,
+    memoryLimitBytes: memory.memorySource === 'limit' ? memory.memoryBytes : undefined,
     flags,
     requestsHugePages: shouldRequestHugePages(machine, heapBytes, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),

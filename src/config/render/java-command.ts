@@ -1,5 +1,6 @@
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
+import { maxDirectMemoryForLimit } from '../../zookeeper/memory-overhead.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -35,10 +36,7 @@ export function buildJavaCommand(
 ): JavaCommand {
   const { settings, distribution, heapBytes, java } = input;
   const heap = formatBytes(heapBytes);
-  const extensionJar = input.extension?.jar;
-  const liftsSizeFactor =
-    hasFeature(distribution.version, 'persistsDiffSync') &&
-    getUserValue('snapshotSizeFactor', input) === undefined;
+  const extensionJar = input.extension?.jar ?? input.tlsOnlyExtensionJar;
   return {
     file: java,
     args: [
@@ -49,10 +47,8 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
-      ...(extensionJar === undefined || liftsSizeFactor ? [] : ['-Dzkentrypoint.keepSizeFactor=true']),
-      ...(extensionJar !== undefined && settings.deadNodeDetection
-        ? [`-Dzkentrypoint.deadNodeProbePort=${settings.healthPort}`]
-        : []),
+      ...buildDirectMemoryFlags(input),
+      ...buildExtensionFlags(input),
       '-cp',
       // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
       [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),
@@ -68,6 +64,34 @@ export function buildJavaCommand(
   };
 }
 
+function buildExtensionFlags(input: PlanInput): string[] {
+  const { settings, distribution, extension, tlsOnlyExtensionJar } = input;
+  const tlsFlags = usesNetty(settings) ? ['-Dzkentrypoint.servesTls=true'] : [];
+  if (tlsOnlyExtensionJar !== undefined) return [...tlsFlags, '-Dzkentrypoint.tlsOnly=true'];
+  if (extension?.jar === undefined) return [];
+  const liftsSizeFactor =
+    hasFeature(distribution.version, 'persistsDiffSync') &&
+    getUserValue('snapshotSizeFactor', input) === undefined;
+  return [
+    ...(liftsSizeFactor ? [] : ['-Dzkentrypoint.keepSizeFactor=true']),
+    ...(settings.deadNodeDetection ? [`-Dzkentrypoint.deadNodeProbePort=${settings.healthPort}`] : []),
+    ...tlsFlags,
+  ];
+}
+
+const DIRECT_MEMORY_FLAG_PATTERN = /^-(XX:MaxDirectMemorySize|Dio\.netty\.maxDirectMemory)=/;
+
+/**
+ * Keeps Netty's buffers within the memory limit. Each reply that a client has not read takes direct memory
+ * (NettyServerCnxn.sendBuffer), and Java allows as much of that as it has heap.
+ */
+function buildDirectMemoryFlags({ settings, heapBytes, memoryLimitBytes, flags = [] }: PlanInput): string[] {
+  if (!usesNetty(settings) || memoryLimitBytes === undefined) return [];
+  if (flags.some((flag) => DIRECT_MEMORY_FLAG_PATTERN.test(flag))) return [];
+  const directBytes = maxDirectMemoryForLimit(memoryLimitBytes, heapBytes);
+  return directBytes < heapBytes ? [`-XX:MaxDirectMemorySize=${formatBytes(directBytes)}`] : [];
+}
+
 /** Returns the arguments of a Java command that come before its main class. */
 export function omitMainClass(args: readonly string[]): string[] {
   return args.slice(0, args.at(-3) === EXTENSION_MAIN_CLASS ? -3 : -2);
@@ -78,7 +102,7 @@ export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly 
   return [
     '-XX:+ExitOnOutOfMemoryError',
     '-Dsun.net.inetaddr.ttl=1',
-    ...(usesNetty(settings) ? [NETTY_CHUNK_SIZE_FLAG] : []),
+    ...(usesNetty(settings) ? [NETTY_CHUNK_SIZE_FLAG, ...LATE_COMPILATION_FLAGS] : []),
     ...buildJmxFlags(settings),
   ];
 }
@@ -89,6 +113,17 @@ export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly 
  * default maximum message size of 1 MiB.
  */
 const NETTY_CHUNK_SIZE_FLAG = '-Dio.netty.allocator.maxOrder=8';
+
+/**
+ * Makes the optimizing compiler wait for ten times as many calls as usual. Otherwise, it takes a quarter of the CPU time
+ * while the TLS clients reconnect, for code that is idle again a few seconds later.
+ */
+const LATE_COMPILATION_FLAGS = [
+  '-XX:Tier4InvocationThreshold=50000',
+  '-XX:Tier4MinInvocationThreshold=6000',
+  '-XX:Tier4CompileThreshold=150000',
+  '-XX:Tier4BackEdgeThreshold=400000',
+];
 
 function buildLoggingFlag({ distribution }: PlanInput, path: string): string {
   const property = distribution.logging === 'logback' ? 'logback.configurationFile' : 'log4j.configuration';

@@ -1,6 +1,7 @@
 import type { RenderedFile } from '../../util/rendered-file.ts';
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
+import { usesNetty } from '../settings/tls.ts';
 import { getUserValue } from './entry.ts';
 import { buildDelimitedLogPattern } from './log-frames.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
@@ -12,6 +13,7 @@ const qualifyServerLoggers = (...names: string[]) =>
   names.map((name) => `org.apache.zookeeper.server.${name}`);
 /** The logger of the class that accepts client connections. */
 const CONNECTION_ACCEPT_LOGGER = 'org.apache.zookeeper.server.NIOServerCnxnFactory';
+const X509_LOGGER = 'org.apache.zookeeper.server.auth.X509AuthenticationProvider';
 
 /**
  * The loggers whose errors explain why the server exits. ZooKeeperCriticalThread logs the failure of a critical thread
@@ -95,6 +97,8 @@ function resolveLoggingOptions(input: PlanInput) {
       // versions also log every accepted connection.
       ['org.apache.zookeeper.server.NIOServerCnxn', 'WARN'],
       ['org.apache.zookeeper.server.NettyServerCnxn', 'WARN'],
+      // This logger writes a line for every TLS connection, which slows a member down when all clients reconnect.
+      ...(level === 'INFO' && usesNetty(settings) ? [[X509_LOGGER, 'WARN'] as const] : []),
       ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),
       ...(isAuditEnabled ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
     ]),

@@ -17,6 +17,8 @@ export interface PlanInput {
   readonly distribution: Distribution;
   /** The heap size in bytes. If the user specified a percentage, it has already been converted. */
   readonly heapBytes: number;
+  /** The container's memory limit, if it has one. */
+  readonly memoryLimitBytes?: number | undefined;
   /** All JVM arguments, including those from @argument files and from variables such as JAVA_TOOL_OPTIONS. */
   readonly flags?: readonly string[];
   /** True if the JVM should request transparent huge pages for its heap. */
@@ -33,6 +35,8 @@ export interface PlanInput {
   /** The path of the class data sharing (CDS) archive, which shortens JVM startup, if there is one. */
   readonly classArchive?: string | undefined;
   readonly extension?: ExtensionChoice | undefined;
+  /** The extension's jar, for a standalone server that uses it only for its TLS connections. */
+  readonly tlsOnlyExtensionJar?: string | undefined;
   /**
    * Says whether the server bootstraps, joins or resumes an ensemble with dynamic membership. If this field is
    * undefined, as in the `render` command, the files are rendered for a new ensemble.

@@ -11,7 +11,7 @@ export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 export const STEP_DOWN_REQUEST = 'step-down\n';
 
 const QUESTION_PATTERN =
-  /zk-entrypoint question (\d+): (fallback|unextended|tie|elected|truncate|snapshot|committed) (\d+)\n/g;
+  /zk-entrypoint question (\d+): (fallback|tie|elected|truncate|snapshot|committed) (\d+)\n/g;
 
 export interface QuestionHandler {
   /** Asked before an election: may this member win against one that has the same transactions? Never rejects. */
@@ -55,7 +55,6 @@ export function answerQuestions(
 
 async function ask({ quorum, storage }: QuestionHandlers, topic: string, value: string): Promise<boolean> {
   if (topic === 'fallback') return storage.mayFallBack(BigInt(value));
-  if (topic === 'unextended') return true;
   if (topic === 'tie') return quorum.mayWinTie?.(Number(value)) ?? true;
   if (topic === 'elected') return quorum.mayFollow(Number(value));
   if (topic === 'truncate') return quorum.mayTruncate(BigInt(value));

@@ -5,6 +5,7 @@ import type { MachineDescription } from '../../support/fake-machine.ts';
 import { resolveWith } from './validation/resolve-config.ts';
 
 const JAR = '/opt/zookeeper/extension/zk-entrypoint.jar';
+const NETTY = { ZK_EXTRA_CONFIG: 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory' };
 
 async function resolve(variables: Variables, description: MachineDescription = {}) {
   const { config, findings } = await resolveWith(variables, description, {
@@ -44,6 +45,36 @@ describe('the Java extension', () => {
     expect([args.length > 0, isActive]).toEqual([true, false]);
     expect(note).toEqual(reason && expect.stringContaining(reason));
   });
+
+  it.each<[Variables, string[]]>([
+    [{}, []],
+    [NETTY, ['servesTls']],
+    [{ ...NETTY, ZK_REPLICAS: '1' }, ['servesTls', 'tlsOnly']],
+    [{ ...NETTY, ZK_REPLICAS: '1', ZK_EXTENSION: 'false' }, []],
+  ])('handles the TLS connections, also of a standalone server: %j', async (variables, expected) => {
+    const { args } = await resolve(variables);
+    expect(args.flatMap((arg) => /^-Dzkentrypoint\.(servesTls|tlsOnly)=true/.exec(arg)?.[1] ?? [])).toEqual(
+      expected,
+    );
+  });
+
+  it.each<[Variables, number, string[]]>([
+    [NETTY, 1_024, ['304m']],
+    [{ ...NETTY, ZK_EXTENSION: 'false' }, 1_024, ['304m']],
+    [NETTY, 752, ['32m']],
+    // Java's default, which is the size of the heap, already fits.
+    [NETTY, 2_048, []],
+    [{ ...NETTY, JVMFLAGS: '-XX:MaxDirectMemorySize=1g' }, 1_024, ['1g']],
+    [{}, 1_024, []],
+  ])(
+    'direct memory gets what the limit leaves beside a heap of 512 MiB: %j, %i MiB',
+    async (variables, memoryMiB, expected) => {
+      const { args } = await resolve({ ...variables, ZK_HEAP_SIZE: '512m' }, { memoryMiB });
+      expect(
+        args.flatMap((arg) => /^-XX:MaxDirectMemorySize=(.*)/.exec(arg)?.[1]?.toLowerCase() ?? []),
+      ).toEqual(expected);
+    },
+  );
 
   it.each<[Variables, boolean]>([
     [{}, false],

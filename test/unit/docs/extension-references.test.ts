@@ -1,15 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../..');
-const directory = join(root, 'extension/zkentrypoint');
+const directory = join(root, 'extension');
 const page = readFileSync(join(root, 'docs/design/extension.md'), 'utf8');
 const sources = new Map(
-  readdirSync(directory).map((name) => [
-    name.replace('.java', ''),
-    readFileSync(join(directory, name), 'utf8'),
-  ]),
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.java'))
+    .map((path) => [basename(path, '.java'), readFileSync(join(directory, path), 'utf8')]),
 );
 
 it('every file and member that the design page of the extension names exists', () => {
@@ -25,7 +24,7 @@ it('every file and member that the design page of the extension names exists', (
   expect(members.filter(({ name, member }) => !sources.get(name)?.match(`\\b${member}\\b`))).toEqual([]);
 });
 
-it('only ZooKeeperInternals reads the private fields of ZooKeeper', () => {
+it('only ZooKeeperInternals and NettyInternals read the private fields of ZooKeeper', () => {
   const names = [...sources].filter(([, source]) => /getDeclaredField|setAccessible/.test(source));
-  expect(names.map(([name]) => name)).toEqual(['ZooKeeperInternals']);
+  expect(names.map(([name]) => name).toSorted()).toEqual(['NettyInternals', 'ZooKeeperInternals']);
 });

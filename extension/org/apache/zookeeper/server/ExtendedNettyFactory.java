@@ -1,0 +1,73 @@
+package org.apache.zookeeper.server;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import zkentrypoint.tls.NettyInternals;
+import zkentrypoint.tls.TlsPort;
+import zkentrypoint.tls.UnsentReplies;
+
+/**
+ * ZooKeeper's Netty connection factory, with a {@link TlsPort} in front of it. This class is in ZooKeeper's package
+ * because its superclass has neither a public constructor nor public handlers. Check it against each new release.
+ */
+public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
+  private static final AttributeKey<NettyServerCnxn> CONNECTION = AttributeKey.valueOf("NettyServerCnxn");
+
+  /** These fields are set before the port opens. The first is null on a plaintext port. */
+  private TlsPort tlsPort;
+  private ChannelHandler ownInitializer;
+  private boolean tracksReads;
+
+  @Override
+  public void configure(InetSocketAddress address, int maxClientCnxns, int backlog, boolean secure) throws IOException {
+    super.configure(address, maxClientCnxns, backlog, secure);
+    ServerBootstrap bootstrap = NettyInternals.getBootstrap(this);
+    tracksReads = NettyInternals.tracksReads(this);
+    ownInitializer = bootstrap.config().childHandler();
+    if (secure || NettyInternals.isUnified(this)) tlsPort = new TlsPort(this);
+    bootstrap.childHandler(UnsentReplies.addTo(tlsPort == null ? ownInitializer : tlsPort));
+  }
+
+  /** ZooKeeper calls this when the member leaves its quorum. */
+  @Override
+  public void closeAll(ServerCnxn.DisconnectReason reason) {
+    if (tlsPort != null && getNumAliveConnections() > 0) tlsPort.expectReconnections();
+    super.closeAll(reason);
+  }
+
+  /** Checks whether a client could get a session now, which includes read-only mode. */
+  public boolean isServing() {
+    ZooKeeperServer server = getZooKeeperServer();
+    return server != null && server.isRunning();
+  }
+
+  /** Adds the handlers that ZooKeeper would have added by itself. */
+  public void addOwnHandlers(Channel channel) {
+    channel.pipeline().addLast(ownInitializer);
+  }
+
+  /** Adds ZooKeeper's handlers around another TLS handler, and a filter that follows it. */
+  public void addHandlers(Channel channel, SslHandler tls, ChannelHandler filter) {
+    ChannelPipeline pipeline = channel.pipeline();
+    if (tracksReads) pipeline.addLast(readIssuedTrackingHandler);
+    pipeline.addLast("ssl", tls).addLast(filter).addLast("servercnxnfactory", channelHandler);
+  }
+
+  /** With port unification, ZooKeeper leaves the authentication to its DualModeSslHandler, which is absent here. */
+  public void authenticateAfterHandshake(Channel channel, SslHandler tls) {
+    NettyServerCnxn connection = channel.attr(CONNECTION).get();
+    if (!secure && connection != null) tls.handshakeFuture().addListener(new CertificateVerifier(tls, connection));
+  }
+
+  /** Checks whether ZooKeeper has accepted the connection after its handshake. */
+  public boolean hasAccepted(Channel channel) {
+    NettyServerCnxn connection = channel.attr(CONNECTION).get();
+    return connection != null && cnxns.contains(connection);
+  }
+}

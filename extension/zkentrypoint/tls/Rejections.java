@@ -1,0 +1,109 @@
+package zkentrypoint.tls;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.metrics.Counter;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ServerMetrics;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the TLS clients that do not get in, and logs one line for each, at a limited rate.
+ *
+ * <p>Threads: all event loops.
+ */
+final class Rejections {
+  private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
+  private static final int MAX_TEXT_LENGTH = 300;
+
+  private final ServerCnxnFactory factory;
+  /** Unlike ZooKeeper's unsuccessful_handshake, this means the same on every server that has it. */
+  private final Counter rejected =
+      ServerMetrics.getMetrics().getMetricsProvider().getRootContext().getCounter("tls_handshake_rejected");
+  private final LogLimit rejectionLog = new LogLimit(10);
+  private final LogLimit overloadLog = new LogLimit(1);
+
+  Rejections(ServerCnxnFactory factory) {
+    this.factory = factory;
+  }
+
+  /** Records a failed handshake, also in the counters in which ZooKeeper would have recorded it. */
+  void recordFailure(InetSocketAddress client, Throwable cause) {
+    ServerMetrics.getMetrics().UNSUCCESSFUL_HANDSHAKE.add(1);
+    ZooKeeperServer server = factory.getZooKeeperServer();
+    if (server != null) server.serverStats().incrementAuthFailedCount();
+    recordRejection(client, cause);
+  }
+
+  void recordRejection(InetSocketAddress client, Throwable cause) {
+    rejected.add(1);
+    String omitted = rejectionLog.admit();
+    if (omitted == null) return;
+    String subject = ClientSubject.find(cause);
+    String certificate = subject == null ? "" : " with the subject \"" + escape(subject) + "\"";
+    LOG.warn("Rejected the TLS client {}{}: {}{}", format(client), certificate, escape(explain(cause)), omitted);
+    LOG.debug("The cause of that rejection", cause);
+  }
+
+  void recordOverload(InetSocketAddress client) {
+    ServerMetrics.getMetrics().TLS_HANDSHAKE_EXCEEDED.add(1);
+    String omitted = overloadLog.admit();
+    if (omitted == null) return;
+    LOG.warn("Turned away the TLS client {}: too many handshakes are waiting for CPU time{}", format(client), omitted);
+  }
+
+  private static String explain(Throwable error) {
+    // The message of this exception contains what the client has sent, which may be a password.
+    if (error instanceof NotSslRecordException) return "it does not use TLS";
+    String reason = String.valueOf(error.getMessage());
+    Throwable root = error;
+    while (root.getCause() != null) root = root.getCause();
+    String detail = String.valueOf(root.getMessage());
+    if (reason.startsWith("General OpenSslEngine problem") && error.getCause() != null) return explain(error.getCause());
+    return reason.contains(detail) ? reason : reason + ": " + detail;
+  }
+
+  private static String format(InetSocketAddress client) {
+    String host = client.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + client.getPort();
+  }
+
+  /** A client chooses its subject, so it must not be able to add lines to the log, or to flood it. */
+  private static String escape(String text) {
+    String shortened = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
+    return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+  }
+
+  /** Allows a number of lines in every ten seconds. */
+  private static final class LogLimit {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final int maxLines;
+    private long periodEndNanos = System.nanoTime();
+    private int lines;
+    private long omittedLines;
+
+    LogLimit(int maxLines) {
+      this.maxLines = maxLines;
+    }
+
+    /** Returns null if the line must be omitted. Otherwise, returns a remark about the omitted ones, to append to it. */
+    synchronized String admit() {
+      if (System.nanoTime() - periodEndNanos >= 0) {
+        periodEndNanos = System.nanoTime() + PERIOD_NANOS;
+        lines = 0;
+      }
+      if (lines == maxLines) {
+        omittedLines++;
+        return null;
+      }
+      lines++;
+      String remark = omittedLines == 0 ? "" : " (" + omittedLines + " earlier clients were not logged)";
+      omittedLines = 0;
+      return remark;
+    }
+  }
+}
