@@ -164,6 +164,24 @@
     description: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
     action: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
     runbook_url: docs/runbook.md#zookeeperconnectionsrefused
+- alert: ZooKeeperClientsRejected
+  expr: 'increase(tls_handshake_rejected{MEMBERS}[5m]) > 0'
+  for: 10m
+  labels: { severity: warning }
+  annotations:
+    summary: '{{ or $labels.pod $labels.instance }} keeps rejecting TLS clients'
+    description: 'Search its log for "Rejected the TLS client", which names the address, the subject and the reason.'
+    action: 'Search its log for "Rejected the TLS client", which names the address, the subject and the reason.'
+    runbook_url: docs/runbook.md#zookeeperclientsrejected
+- alert: ZooKeeperClientsTurnedAway
+  expr: 'increase(tls_handshake_exceeded{MEMBERS}[5m]) > 0'
+  for: 10m
+  labels: { severity: warning }
+  annotations:
+    summary: '{{ or $labels.pod $labels.instance }} keeps turning TLS clients away because too many connect at once'
+    description: 'Give the member more CPU, or find the client that keeps reconnecting.'
+    action: 'Give the member more CPU, or find the client that keeps reconnecting.'
+    runbook_url: docs/runbook.md#zookeeperclientsturnedaway
 - alert: ZooKeeperFileDescriptorsRunOut
   expr: 'open_file_descriptor_count{MEMBERS} / max_file_descriptor_count{MEMBERS} > 0.85'
   for: 5m

@@ -386,6 +386,56 @@ tests:
       - eval_time: 14m
         alertname: ZooKeeperConnectionsRefused
         exp_alerts: []
+  - name: ZooKeeperClientsRejected fires
+    interval: 1m
+    input_series:
+      - { series: 'tls_handshake_rejected{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x5 3+3x20' }
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: ZooKeeperClientsRejected
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: warning }
+            exp_annotations:
+              summary: 'zk-0 keeps rejecting TLS clients'
+              description: 'Search its log for "Rejected the TLS client", which names the address, the subject and the reason.'
+              action: 'Search its log for "Rejected the TLS client", which names the address, the subject and the reason.'
+              runbook_url: docs/runbook.md#zookeeperclientsrejected
+  - name: ZooKeeperClientsRejected does not fire
+    interval: 1m
+    input_series:
+      - { series: 'tls_handshake_rejected{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x5 900 2000x20' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ZooKeeperClientsRejected
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: ZooKeeperClientsRejected
+        exp_alerts: []
+  - name: ZooKeeperClientsTurnedAway fires
+    interval: 1m
+    input_series:
+      - { series: 'tls_handshake_exceeded{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x5 3+3x20' }
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: ZooKeeperClientsTurnedAway
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: warning }
+            exp_annotations:
+              summary: 'zk-0 keeps turning TLS clients away because too many connect at once'
+              description: 'Give the member more CPU, or find the client that keeps reconnecting.'
+              action: 'Give the member more CPU, or find the client that keeps reconnecting.'
+              runbook_url: docs/runbook.md#zookeeperclientsturnedaway
+  - name: ZooKeeperClientsTurnedAway does not fire
+    interval: 1m
+    input_series:
+      - { series: 'tls_handshake_exceeded{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x5 900 2000x20' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ZooKeeperClientsTurnedAway
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: ZooKeeperClientsTurnedAway
+        exp_alerts: []
   - name: ZooKeeperFileDescriptorsRunOut fires
     interval: 1m
     input_series:

@@ -36,6 +36,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
   const srvrFailure = probeInput.srvr?.serving === false ? probeInput.srvr : undefined;
   const mntr = parseMntr(commandResults.mntr?.kind === 'answer' ? commandResults.mntr.text : '');
   const leaseLapseMs = Number(mntr.get('zk_lease_lapse_ms'));
+  const readCounter = (key: string) => (mntr.has(key) ? Number(mntr.get(key)) : undefined);
   const status = {
     entrypoint: {
       version: supervisor.entrypointVersion,
@@ -89,6 +90,8 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       lastBackup:
         supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
       leaseLapseSeconds: leaseLapseMs >= REPORTED_LAPSE_MS ? Math.floor(leaseLapseMs / 1_000) : undefined,
+      rejectedTlsClients: readCounter('zk_tls_handshake_rejected') || undefined,
+      turnedAwayTlsClients: readCounter('zk_tls_handshake_exceeded') || undefined,
       certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
         name,
         expiresAt: new Date(expiresAtMs).toJSON(),
@@ -120,9 +123,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       synced: (srvr && isServerInSync(srvr.mode, mntr)) ?? null,
       /** How long the server has been part of its quorum. */
       uptimeSeconds: readQuorumUptimeSeconds(mntr) ?? null,
-      rejectedConnections: mntr.has('zk_connection_rejected')
-        ? Number(mntr.get('zk_connection_rejected'))
-        : null,
+      rejectedConnections: readCounter('zk_connection_rejected') ?? null,
     },
   };
   // The readers take a missing key for an earlier version, so only the compiler can notice a renamed one.

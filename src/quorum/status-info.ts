@@ -32,6 +32,10 @@ export const StatusInfoSchema = v.object({
   lastBackup: lenient(TimestampSchema),
   /** For how long no quorum has confirmed this leader in time. Present only with `?verbose`, while that lasts. */
   leaseLapseSeconds: lenient(CountSchema),
+  /** How many TLS clients have failed their handshake since the start. Present only with `?verbose` and the extension. */
+  rejectedTlsClients: lenient(CountSchema),
+  /** How many TLS clients were turned away since the start, because too many were waiting. Present only with `?verbose`. */
+  turnedAwayTlsClients: lenient(CountSchema),
   /** Whom each port admits. */
   access: lenient(listOf(PortAccessSchema, MAX_PORTS)),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */

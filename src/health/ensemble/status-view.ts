@@ -332,6 +332,16 @@ function describeProblems({ problems, details }: MemberSummary): string[] {
       `the member has rejected ${pluralize(details.rejectedConnections, 'connection')} since it started; the usual cause is ZK_MAX_CLIENT_CNXNS (maxClientCnxns), the limit per client address, or maxCnxns, the total limit, if it is set`,
     );
   }
+  if (details?.rejectedTlsClients) {
+    messages.push(
+      `the member has rejected ${pluralize(details.rejectedTlsClients, 'TLS handshake')} since it started, usually because a client's certificate has expired or is from another CA; search its log for "Rejected the TLS client"`,
+    );
+  }
+  if (details?.turnedAwayTlsClients) {
+    messages.push(
+      `the member has turned away ${pluralize(details.turnedAwayTlsClients, 'TLS connection')} since it started, because too many arrived at once; if sessions have expired, give it more CPU`,
+    );
+  }
   return messages;
 }
 

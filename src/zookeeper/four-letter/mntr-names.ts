@@ -102,6 +102,8 @@ const MNTR_COUNTER_KEYS = [
   'sync_processor_request_queued',
   'throttled_ops',
   'tls_handshake_exceeded',
+  // The Java extension adds this key.
+  'tls_handshake_rejected',
   'unrecoverable_error_count',
   'unsuccessful_handshake',
 ];

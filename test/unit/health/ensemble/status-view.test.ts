@@ -249,6 +249,14 @@ describe('the default output of the status command', () => {
     expect(renderCompact(status).join(' ')).not.toContain('rejected');
   });
 
+  it('the output shows how many TLS clients a member has rejected and turned away', async () => {
+    const details = parseDetails({ info: { rejectedTlsClients: 20, turnedAwayTlsClients: 1 } });
+    const status = updateMembers(await collectFakeStatus([leader, follower, follower]), () => ({ details }));
+    expect(renderCompact(status).join(' ')).toMatch(
+      /rejected 20 TLS handshakes.*turned away 1 TLS connection /,
+    );
+  });
+
   it('the output has the same text with and without colors', async () => {
     const view = buildStatusView(await createDegradedStatus(), NOW_MS);
     const colored = formatCompactStatus(
