@@ -16,6 +16,7 @@ const BENCHMARK_NAMES = [
   'size',
   'steady',
   'tls',
+  'reconnect',
   'dead-node',
   'kafka',
   'solr',
@@ -50,14 +51,15 @@ const ON_REQUEST: readonly BenchmarkName[] = [
   'size',
   'steady',
   'tls',
+  'reconnect',
   'dead-node',
   'kafka',
   'solr',
 ];
 const BENCHMARKS_BY_FLAG = {
   znodes: ['size', 'steady', 'tls', 'inspect'],
-  rounds: ['size', 'steady', 'tls', 'dead-node', 'kafka', 'solr', 'inspect'],
-  set: ['size', 'steady', 'tls', 'dead-node', 'kafka', 'solr'],
+  rounds: ['size', 'steady', 'tls', 'reconnect', 'dead-node', 'kafka', 'solr', 'inspect'],
+  set: ['size', 'steady', 'tls', 'reconnect', 'dead-node', 'kafka', 'solr'],
   without: ['steady'],
 } as const;
 

@@ -6,6 +6,7 @@ import { measureImageSize } from './image-size.ts';
 import { measureInspect } from './inspect.ts';
 import type { Setup } from './measure.ts';
 import { measureIdleCost, measureProbeCost } from './overhead.ts';
+import { measureReconnections } from './reconnect.ts';
 import { describeMachine, formatJson, formatTable, type Row } from './report.ts';
 import { measureRestore } from './restore.ts';
 import { measureRestoreOverExec } from './restore-exec.ts';
@@ -29,6 +30,7 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   size: measureAtSize,
   steady: measureSteadyState,
   tls: (setup, flags) => measureSteadyState(setup, flags, { hasTls: true }),
+  reconnect: measureReconnections,
   'dead-node': measureDeadNode,
   kafka: measureKafka,
   solr: measureSolr,

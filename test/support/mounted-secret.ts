@@ -22,11 +22,12 @@ export class TestCertificateAuthority {
   readonly directory = mkdtempSync(join(tmpdir(), 'authority-'));
   readonly name: string;
 
-  constructor(name = 'ca') {
+  constructor(name = 'ca', keyType: 'rsa' | 'ec' = 'rsa') {
     this.name = name;
+    const key = keyType === 'ec' ? 'ec -pkeyopt ec_paramgen_curve:P-256' : 'rsa:2048';
     runOpenssl(
       this.directory,
-      `req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /CN=${name} -days 90`,
+      `req -x509 -newkey ${key} -nodes -keyout ca.key -out ca.crt -subj /CN=${name} -days 90`,
     );
   }
 

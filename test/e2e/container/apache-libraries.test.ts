@@ -3,7 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { canRunContainers, runEngine, useContainerNetwork } from '../../support/container-engine.ts';
+import {
+  canRunContainers,
+  eventually,
+  type Network,
+  runEngine,
+  useContainerNetwork,
+} from '../../support/container-engine.ts';
 import { getTestZooKeeperHome } from '../../support/real-members.ts';
 import { type Pod, startPod, waitForServingPod } from './pod.ts';
 
@@ -22,6 +28,28 @@ const runScript = async (pod: Pod, script: string) => (await pod.exec('node', '-
 const fetchText = (pod: Pod, url: string) =>
   runScript(pod, `fetch('${url}').then((it) => it.text()).then(console.log)`);
 
+function mountCertificates({ directory }: Network): string[] {
+  const certificates = join(directory, 'certificates');
+  execFileSync('bash', [join(import.meta.dirname, '../../../image/certificates.sh'), certificates]);
+  chmodSync(join(certificates, 'tls.key'), 0o644);
+  return ['-v', `${certificates}:/certificates:ro`];
+}
+
+/** Opens 20 connections with the certificate and 20 without it, all at once. */
+async function expectTlsConnections(pod: Pod): Promise<void> {
+  const script = `
+    const read = (name) => require('fs').readFileSync('/certificates/' + name);
+    const keyPair = { cert: read('tls.crt'), key: read('tls.key') };
+    for (let index = 0; index < 40; index += 1) {
+      const options = { ca: read('ca.crt'), ...(index % 2 === 0 && keyPair) };
+      const socket = require('tls').connect(2182, 'localhost', options, () => socket.write('ruok'));
+      socket.on('data', (answer) => console.log(String(answer), index % 2)).on('error', () => {});
+    }`;
+  await eventually(async () =>
+    expect((await runScript(pod, script)).trim().split('\n')).toEqual(Array(20).fill('imok 0')),
+  );
+}
+
 describe.skipIf(!canRunContainers || !hasApacheLibraries)(
   'a server with a read-only root file system',
   () => {
@@ -29,13 +57,9 @@ describe.skipIf(!canRunContainers || !hasApacheLibraries)(
     let pod: Pod;
 
     beforeAll(async () => {
-      const certificates = join(network().directory, 'certificates');
-      execFileSync('bash', [join(import.meta.dirname, '../../../image/certificates.sh'), certificates]);
-      chmodSync(join(certificates, 'tls.key'), 0o644);
       const extraConfig = [
         'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
         'metricsProvider.httpPort=7000',
-        'ssl.sslProvider=OPENSSL',
       ];
       pod = await startPod(network(), {
         ordinal: 0,
@@ -46,24 +70,14 @@ describe.skipIf(!canRunContainers || !hasApacheLibraries)(
           ZK_CLIENT_TLS_DIR: '/certificates',
           ZK_CLIENT_TLS: 'both',
         },
-        flags: [
-          ...READ_ONLY_FLAGS,
-          '--tmpfs',
-          '/tmp:exec,mode=1777',
-          '-v',
-          `${certificates}:/certificates:ro`,
-        ],
+        flags: [...READ_ONLY_FLAGS, '--tmpfs', '/tmp:exec,mode=1777', ...mountCertificates(network())],
       });
       await waitForServingPod(pod);
     });
 
-    it('accepts TLS connections through BoringSSL', async () => {
-      const script = `
-      const read = (name) => require('fs').readFileSync('/certificates/' + name);
-      const options = { ca: read('ca.crt'), cert: read('tls.crt'), key: read('tls.key') };
-      const socket = require('tls').connect(2182, 'localhost', options, () => socket.write('srvr'));
-      socket.pipe(process.stdout);`;
-      expect(await runScript(pod, script)).toContain('Mode: standalone');
+    it('accepts a burst of TLS connections through BoringSSL', async () => {
+      await expectTlsConnections(pod);
+      expect(await pod.log()).toContain('Client connections use BoringSSL');
       expect((await pod.exec('sh', '-c', 'cat /proc/$(pgrep -x java)/maps')).stdout).toContain(
         'netty_tcnative',
       );
@@ -90,13 +104,19 @@ describe.skipIf(!canRunContainers || !hasApacheLibraries)(
 describe.skipIf(!canRunContainers)('a server whose /tmp is mounted noexec', () => {
   const network = useContainerNetwork('snappy');
 
-  it('writes, backs up and reloads snapshots that are compressed with snappy', async () => {
+  it('serves TLS with the JDK, and writes, backs up and reloads snapshots that are compressed with snappy', async () => {
     const pod = await startPod(network(), {
       ordinal: 0,
-      variables: { ZK_EXTRA_CONFIG: 'snapshot.compression.method=snappy' },
-      flags: [...READ_ONLY_FLAGS, '--tmpfs', '/tmp:noexec,mode=1777'],
+      variables: {
+        ZK_EXTRA_CONFIG: 'snapshot.compression.method=snappy',
+        ZK_CLIENT_TLS_DIR: '/certificates',
+        ZK_CLIENT_TLS: 'both',
+      },
+      flags: [...READ_ONLY_FLAGS, '--tmpfs', '/tmp:noexec,mode=1777', ...mountCertificates(network())],
     });
     await waitForServingPod(pod);
+    await expectTlsConnections(pod);
+    expect((await pod.log()).match(/use the JDK's TLS.*BoringSSL cannot be/g)).toHaveLength(1);
     expect(await pod.exec('zkCli.sh', 'create', '/hello', 'world')).toMatchObject({ exitCode: 0 });
     await runEngine('restart', '-t', '120', pod.container);
     await waitForServingPod(pod);

@@ -8,11 +8,12 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * Usage: Sessions COUNT TIMEOUT_MS CONNECTION_STRING
  *
- * <p>Opens sessions that each write twice a second, and prints "ready". When its input ends, it waits until each session
+ * <p>Opens sessions that each write twice a second, or as the property writeIntervalMs says, and prints
+ * "ready". When its input ends, it waits until each session
  * has written once more or is lost, and prints the longest pause of each kept session, in milliseconds, as a JSON array.
  */
 public final class Sessions {
-  private static final long WRITE_INTERVAL_MS = 500;
+  private static final long WRITE_INTERVAL_MS = Long.getLong("writeIntervalMs", 500);
   /** A session that has not written for this many timeouts has expired, even if no server could tell its client. */
   private static final int TIMEOUTS_UNTIL_LOST = 3;
 

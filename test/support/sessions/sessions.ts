@@ -26,7 +26,21 @@ export async function compileSessions(
 
 export function listSessionsArguments(classPath: string): string[] {
   const noLogging = '-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider';
-  return ['-Xmx128m', '-XX:TieredStopAtLevel=1', noLogging, '-cp', classPath, 'Sessions'];
+  return ['-Xmx256m', '-XX:TieredStopAtLevel=1', noLogging, '-cp', classPath, 'Sessions'];
+}
+
+/** Returns the JVM flags for hundreds of TLS sessions that are mostly idle. */
+export function listManyTlsSessionsFlags(keyStore: string, trustStore: string): string[] {
+  return [
+    '-DwriteIntervalMs=10000',
+    '-Dzookeeper.client.secure=true',
+    '-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
+    `-Dzookeeper.ssl.keyStore.location=${keyStore}`,
+    `-Dzookeeper.ssl.trustStore.location=${trustStore}`,
+    '-Dzookeeper.ssl.trustStore.type=PEM',
+    // All clients share one JVM and the machine of the servers, so they must not be the bottleneck.
+    '-Dzookeeper.ssl.sslProvider=OPENSSL',
+  ];
 }
 
 /** Starts the program, and waits until every session has written. The returned function ends the measurement. */

@@ -1,0 +1,31 @@
+/** The servers that the benchmark `reconnect` compares. */
+import { createEntrypointLauncher, type Launcher } from '../support/local-ensemble/launch.ts';
+import { PRODUCTION_SETTINGS, type Setup } from './measure.ts';
+import { launchPlainServer } from './plain-server.ts';
+import type { TlsSetup } from './tls.ts';
+
+const HEAP_MIB = 512;
+/** A pod of the chart has a limit of two cores, even while a busy node gives it only its request. */
+const JVMFLAGS = '-XX:ActiveProcessorCount=2';
+
+export interface Contender {
+  readonly name: string;
+  readonly launch: Launcher;
+  /** Undefined if the clients use plaintext. */
+  readonly client?: TlsSetup['client'];
+}
+
+export function listContenders(setup: Setup, tls: TlsSetup, variables: Readonly<Record<string, string>>) {
+  const env = { ...PRODUCTION_SETTINGS, ZK_HEAP_SIZE: `${HEAP_MIB}m`, JVMFLAGS, ...variables };
+  const launchWithTls: Launcher = (spec) =>
+    createEntrypointLauncher(setup, { ...tls.buildVariables(spec.directory), ...env })(spec);
+  return {
+    ours: { name: 'TLS', launch: launchWithTls, client: tls.client },
+    plaintext: { name: 'plaintext', launch: createEntrypointLauncher(setup, env) },
+    plain: {
+      name: 'zkServer.sh',
+      launch: launchPlainServer(setup, HEAP_MIB, { JVMFLAGS }, tls.buildPlainConfig),
+      client: tls.client,
+    },
+  } satisfies Record<string, Contender>;
+}

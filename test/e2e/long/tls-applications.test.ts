@@ -1,0 +1,127 @@
+/** Real client libraries on the TLS port. The tests need micromamba, Python with pip, and Go. */
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { capCpu } from '../../support/cpu-cap.ts';
+import { stop } from '../../support/local-ensemble/member-actions.ts';
+import {
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  runProjectScript,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
+import {
+  compileSessions,
+  listManyTlsSessionsFlags,
+  listSessionsArguments,
+  openSessions,
+} from '../../support/sessions/sessions.ts';
+import {
+  AS_IF_BUSY,
+  createPki,
+  readCounter,
+  startTlsServers,
+  type TlsServers,
+} from '../../support/tls-server.ts';
+
+const pki = createPki();
+pki.issue('rsa', { issuer: 'ca', key: 'rsa:2048' });
+for (const name of ['client', 'rsa']) pki.write(`${name}.pem`, pki.readKeyStore(name));
+const inWorkspace = (name: string) => join(pki.directory, name);
+
+const KAZOO = `
+import sys
+from kazoo.client import KazooClient
+from kazoo.security import make_acl
+client = KazooClient(sys.argv[1], use_ssl=True, ca='ca.crt', certfile=sys.argv[2] + '.crt', keyfile=sys.argv[2] + '.key')
+client.start(timeout=60)
+path = client.create('/kazoo', acl=[make_acl('auth', '', all=True)], ephemeral=True)
+print(client.get_acls(path)[0][0].id.id)
+client.stop()`;
+
+/** go-zookeeper takes a dialer of crypto/tls, so that package decides whether it connects. */
+const GO = `package main
+import ("crypto/tls"; "io"; "os")
+func main() {
+  pair, _ := tls.LoadX509KeyPair(os.Args[2]+".crt", os.Args[2]+".key")
+  versions := map[string]uint16{"TLSv1.2": tls.VersionTLS12, "TLSv1.3": tls.VersionTLS13}
+  config := &tls.Config{Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true, MaxVersion: versions[os.Args[3]]}
+  connection, err := tls.Dial("tcp", os.Args[1], config)
+  if err != nil { panic(err) }
+  connection.Write([]byte("ruok"))
+  io.Copy(os.Stdout, connection)
+}`;
+
+describe.each(['TLSv1.2', 'TLSv1.3'])('a busy server with %s', (protocol) => {
+  let server: TlsServers;
+  const run = async (file: string, args: readonly string[], env = {}) =>
+    (await execa(file, args, { cwd: pki.directory, env })).stdout;
+  const getAddress = () => `${server.address.host}:${server.address.port}`;
+  beforeAll(async () => {
+    server = await startTlsServers(pki, { flags: AS_IF_BUSY, config: { 'ssl.enabledProtocols': protocol } });
+  });
+  afterAll(async () => {
+    expect(await readCounter(server.member, 'tls_handshake_rejected').finally(server.close)).toBe(0);
+  });
+
+  describe.each(['client', 'rsa'])('admits the certificate %s at the first attempt', (name) => {
+    it.each([
+      ['Java 8', () => runProjectScript('fetch-tool', 'java8')],
+      ['the current Java', getTestJavaHome],
+    ])('of %s', async (_, getJavaHome) => {
+      const flags = listManyTlsSessionsFlags(`${name}.pem`, 'ca.crt').filter(
+        (flag) => !flag.includes('sslProvider'),
+      );
+      const main = ['-cp', `${getTestZooKeeperHome()}/lib/*`, 'org.apache.zookeeper.ZooKeeperMain'];
+      const output = await run(join(getJavaHome(), 'bin/java'), [
+        ...flags,
+        ...main,
+        '-server',
+        getAddress(),
+        'whoami',
+      ]);
+      expect(output).toContain(`x509: CN=${name}`);
+    });
+
+    it('of kazoo', async () => {
+      await run('python3', ['-m', 'pip', 'install', '--quiet', '--target=python', 'kazoo==2.11.0']);
+      expect(await run('python3', ['-c', KAZOO, getAddress(), name], { PYTHONPATH: 'python' })).toBe(
+        `CN=${name}`,
+      );
+    });
+
+    it('of Go', async () => {
+      pki.write('main.go', GO);
+      expect(await run('go', ['run', 'main.go', getAddress(), name, protocol])).toBe('imok');
+    });
+  });
+});
+
+it('600 Java clients keep their sessions through a rolling restart of members with 500 millicores', async () => {
+  const cap = capCpu(500);
+  const env = {
+    ZK_TICK_TIME: '',
+    ZK_HEAP_SIZE: '512m',
+    ZK_MAX_CLIENT_CNXNS: '0',
+    JVMFLAGS: '-XX:ActiveProcessorCount=2',
+  };
+  const { ensemble, addresses, close } = await startTlsServers(pki, { size: 3, env, wrapLaunch: cap.wrap });
+  onTestFinished(() => close().finally(cap.remove));
+  const javaHome = getTestJavaHome();
+  const classPath = await compileSessions({ zkHome: getTestZooKeeperHome(), javaHome }, pki.directory);
+  const flags = listManyTlsSessionsFlags(inWorkspace('client.pem'), inWorkspace('ca.crt'));
+  const finish = await openSessions(
+    [join(javaHome, 'bin/java'), ...flags, ...listSessionsArguments(classPath)],
+    {
+      count: 600,
+      servers: addresses.map(({ host, port }) => `${host}:${port}`).join(),
+    },
+  );
+  const leader = await ensemble.leader();
+  for (const member of [...ensemble.members.filter((each) => each !== leader), leader]) {
+    await stop(member);
+    member.start();
+    await waitForServingMembers(member);
+  }
+  expect((await finish()).lost).toBe(0);
+});

@@ -1,0 +1,6 @@
+package own;
+
+import org.apache.zookeeper.server.OpenNettyFactory;
+
+/** A user's connection factory. */
+public final class OwnFactory extends OpenNettyFactory {}

@@ -1,0 +1,172 @@
+/** A TLS port under many, silent, stalled and slow clients. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { Duplex } from 'node:stream';
+import { connect } from 'node:tls';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
+import { poll } from '../../support/poll.ts';
+import {
+  buildRead,
+  createClientContext,
+  getClientAddress,
+  PacketConnection,
+  SessionSwarm,
+} from '../../support/session-swarm.ts';
+import {
+  createPki,
+  exchangeOverTls,
+  hasExtension,
+  identify,
+  openTcp,
+  readCounter,
+  startTlsServers,
+  type TlsServers,
+} from '../../support/tls-server.ts';
+
+const pki = createPki();
+const client = pki.read('client');
+
+async function recordClientHello(): Promise<Buffer> {
+  const socket = new Duplex({ read() {}, write: (chunk) => void socket.emit('hello', chunk) });
+  const hello = once(socket, 'hello');
+  const tls = connect({ socket }).on('error', () => {});
+  const [bytes] = await hello;
+  tls.destroy();
+  return bytes;
+}
+
+/** Like the kubelet, this allows two failures in a row, which a busy test machine can cause by itself. */
+async function expectProbeToPass(member: LocalMember, route: '/livez' | '/readyz'): Promise<void> {
+  let attempts = 0;
+  const passes = async () => /^200/.test(await queryMemberProbe(member, route));
+  await poll(passes, {
+    intervalMs: 5_000,
+    isHopeless: () => ++attempts === 3,
+    describe: () => `${route} of ${member.name}`,
+  });
+}
+
+function readPeakMib(member: LocalMember): number {
+  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${member.jvmPid()}/status`, 'utf8'))?.[1]) / 1_024;
+}
+
+describe.runIf(hasExtension)('a single server', () => {
+  let server: TlsServers;
+  beforeAll(async () => {
+    server = await startTlsServers(pki, { flags: '-XX:MaxDirectMemorySize=64m' });
+    await write(server.member, '/large', 'x'.repeat(500_000));
+  });
+  afterAll(() => server.close());
+
+  it('lets real clients in while hundreds of connections are silent or stalled, and then closes those', async () => {
+    const hello = await recordClientHello();
+    const starts = [undefined, hello.subarray(0, 20), hello];
+    const sockets = await Promise.all(
+      Array.from({ length: 600 }, (_, index) =>
+        openTcp(server.address, getClientAddress(index), starts[index % 3]),
+      ),
+    );
+    const closings = sockets.map(
+      (socket) => new Promise((resolve) => socket.resume().once('close', resolve)),
+    );
+    expect(await identify(server.address, client)).toBe('CN=client');
+    await Promise.all(closings);
+    expect(await readCounter(server.member, 'tls_handshake_rejected')).toBe(0);
+  });
+
+  it.each(['TLS', 'plaintext'])(
+    'drops a %s client that does not read its large replies, and serves the others',
+    async (kind) => {
+      const logLength = server.member.readLog().length;
+      const open = async (connection: PacketConnection) => {
+        onTestFinished(() => void connection.socket.destroy());
+        await connection.openSession(120_000);
+        return connection;
+      };
+      const connectWithTls = (index: number) =>
+        new PacketConnection(server.address, createClientContext(client), getClientAddress(index));
+      const { host, port } = server.member;
+      const stalled = await open(
+        kind === 'TLS'
+          ? connectWithTls(0)
+          : new PacketConnection({ host, port }, undefined, getClientAddress(0)),
+      );
+      const other = await open(connectWithTls(1));
+      const peakMib = readPeakMib(server.member);
+      stalled.socket.pause();
+      for (let request = 0; request < 2_000; request += 1) stalled.send(...buildRead('/large'));
+      await expect
+        .poll(async () => {
+          expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
+          return server.member.readLog().slice(logLength);
+        })
+        .toMatch(/Closing the connection of \/127\.1\.0\.1:\d+, which has not read \d+ MiB/);
+      expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
+      expect(await identify(server.address, client)).toBe('CN=client');
+      expect(server.member.readLog()).not.toMatch(/OutOf(Direct)?MemoryError/);
+      // The heap may fill up, but the replies add up to 1,000 MB.
+      expect(readPeakMib(server.member) - peakMib).toBeLessThan(128 + 64 + 32);
+    },
+  );
+});
+
+describe.runIf(hasExtension)('an ensemble', () => {
+  let servers: TlsServers;
+  let swarm: SessionSwarm;
+  beforeAll(async () => {
+    // The default tickTime lets the members outlast a busy test machine.
+    servers = await startTlsServers(pki, {
+      size: 3,
+      flags: '-Dreadonlymode.enabled=true',
+      // In read-only mode, only local sessions can be opened.
+      config: { localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' },
+      env: { ZK_TICK_TIME: '' },
+    });
+    swarm = new SessionSwarm({ servers: servers.addresses, tls: client, timeoutMs: 120_000 });
+    await swarm.open(300);
+  });
+  afterAll(() => {
+    swarm.stop();
+    return servers.close();
+  });
+
+  const stopLeader = async () =>
+    stop(await poll(() => servers.ensemble.leader(), { timeoutMs: 120_000, retriesErrors: true }));
+
+  it('passes its probes, answers status and elects no leader while all clients reconnect', async () => {
+    const { members } = servers.ensemble;
+    const countElections = () => Promise.all(members.map((member) => readCounter(member, 'looking_count')));
+    const elections = await countElections();
+    swarm.dropConnections();
+    let isOver = false;
+    const reconnection = swarm.waitUntilReconnected(120_000).finally(() => (isOver = true));
+    const status = servers.member.run(['status']);
+    while (!isOver)
+      for (const member of members)
+        for (const route of ['/livez', '/readyz'] as const) await expectProbeToPass(member, route);
+    expect(await reconnection).toBe(true);
+    expect((await status).stdout).toMatch(/of 3 voters/);
+    expect(await countElections()).toEqual(elections);
+    expect(swarm.takeReport().expired).toBe(0);
+  });
+
+  it('keeps all sessions and watches through an election', async () => {
+    await stopLeader();
+    expect(await swarm.waitUntilReconnected(120_000)).toBe(true);
+    expect(swarm.takeReport().expired).toBe(0);
+    expect(await swarm.countMissedWatches(120_000)).toBe(0);
+  });
+
+  it('answers four-letter commands and read-only clients without a quorum, while the other clients keep trying', async () => {
+    await stopLeader();
+    const survivor = servers.ensemble.members.find(({ pid }) => pid !== undefined) as LocalMember;
+    const address = { host: survivor.host, port: servers.address.port };
+    const probe = await exchangeOverTls(address, { ...client, localAddress: survivor.host }, 'ruok');
+    expect(probe.response).toBe('imok');
+    await expect.poll(async () => (await exchangeOverTls(address, client, 'isro')).response).toBe('ro');
+    await expect.poll(() => identify(address, client, true)).toBe('CN=client');
+    expect(await identify(address, client)).toBe('rejected');
+  });
+});
