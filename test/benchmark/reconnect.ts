@@ -20,7 +20,9 @@ export async function measureReconnections(setup: Setup, flags: BenchFlags): Pro
     const tls = createTlsSetup(directory, ports[0] as number, 'ec');
     const { ours, plaintext, plain } = listContenders(setup, tls, flags.variables);
     const rounds = flags.rounds ?? setup.scaleRounds(3);
-    const costs = await alternate(rounds, [ours, plain], measureConnectionCost);
+    // With dynamic membership, a single server would be a quorum of one, whereas that of zkServer.sh is standalone.
+    const standalone = listContenders(setup, tls, { ZK_MEMBERSHIP: 'static', ...flags.variables }).ours;
+    const costs = await alternate(rounds, [standalone, plain], measureConnectionCost);
     const thousand = await alternate(rounds, [ours, plaintext], (each) => runRound(each, 1_000));
     // One round of zkServer.sh is enough to see whether it collapses, which may also end the round.
     const plainRound = await runRound(plain, 1_000).catch((error: Error) => error);
