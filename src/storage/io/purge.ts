@@ -1,6 +1,7 @@
 /** A snapshot or transaction log is deleted only when a newer snapshot has been verified and flushed to disk. */
 import { promises } from 'node:fs';
 import { join } from 'node:path';
+import { readTextAsync } from '../../platform/fs/read-async.ts';
 import { runOptimized } from '../../platform/process/limit-memory.ts';
 import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
@@ -53,8 +54,7 @@ export async function purgeOldDataFiles(
 
 /** A member records the leader's epoch at the end of a sync. Until then, a start would discard the snapshot of that sync. */
 async function isFromUnfinishedSync({ path }: DataDirListing, { zxid }: DataFile): Promise<boolean> {
-  const readEpoch = async (name: string) =>
-    parseEpoch(await promises.readFile(join(path, name), 'utf8').catch(() => undefined));
+  const readEpoch = async (name: string) => parseEpoch(await readTextAsync(join(path, name)));
   const [current, accepted] = [await readEpoch('currentEpoch'), await readEpoch('acceptedEpoch')];
   return (
     current !== undefined &&

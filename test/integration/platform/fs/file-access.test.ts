@@ -11,7 +11,7 @@ const FILE_ACCESS_CALLS =
 /** The source files that may call Node's file system functions directly, each with the functions that it may call. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'platform/fs/read.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
-  'platform/fs/read-async.ts': ['readdir', 'createReadStream'],
+  'platform/fs/read-async.ts': ['readdir'],
   // These modules read the kernel's socket tables, which report a size of 0.
   'platform/network/sockets.ts': ['readdirSync', 'openSync'],
   'quorum/io/silent-hosts.ts': ['readFile'],
