@@ -51,7 +51,8 @@ export function renderFullScrape(metricNames: SupervisorSnapshot['metricNames'] 
   };
   const { supervisor, commandResults } = createRouteInput(overrides, {
     srvr: readRecordedResponse('3.9.6-leader-srvr'),
-    mntr: readRecordedResponse('3.9.6-leader-mntr'),
+    // The Java extension adds the last key.
+    mntr: `${readRecordedResponse('3.9.6-leader-mntr').trimEnd()}\nzk_tls_handshake_rejected\t0\n`,
   });
   const counters: RequestCounters = {
     requests: [{ labels: { probe: 'livez', result: 'ok' }, count: 1, totalMs: 1 }],
