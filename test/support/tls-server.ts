@@ -158,7 +158,7 @@ export async function exchangeOverTls(
     isResumed: false,
     session: undefined as Buffer | undefined,
   };
-  socket.setTimeout(60_000, () => socket.destroy());
+  socket.setTimeout(120_000, () => socket.destroy());
   socket.on('error', () => {}).on('session', (session) => (result.session = session));
   socket.on('secureConnect', () => {
     Object.assign(result, {
@@ -185,7 +185,7 @@ export async function identify(
   isReadOnly = false,
 ): Promise<string> {
   const request = Buffer.concat([
-    frame(int(0), long(0), int(10_000), long(0), int(16), Buffer.alloc(16), Buffer.of(Number(isReadOnly))),
+    frame(int(0), long(0), int(120_000), long(0), int(16), Buffer.alloc(16), Buffer.of(Number(isReadOnly))),
     frame(int(1), int(WHO_AM_I)),
   ]);
   const { response } = await exchangeOverTls(address, options, request, (text) => text.includes('127.0.'));

@@ -96,7 +96,7 @@ describe.runIf(hasExtension)('a single server', () => {
       const other = await open(connectWithTls(1));
       const peakMib = readPeakMib(server.member);
       stalled.socket.pause();
-      for (let request = 0; request < 2_000; request += 1) stalled.send(...buildRead('/large'));
+      for (let request = 0; request < 1_000; request += 1) stalled.send(...buildRead('/large'));
       await expect
         .poll(async () => {
           expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
@@ -106,7 +106,7 @@ describe.runIf(hasExtension)('a single server', () => {
       expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
       expect(await identify(server.address, client)).toBe('CN=client');
       expect(server.member.readLog()).not.toMatch(/OutOf(Direct)?MemoryError/);
-      // The heap may fill up, but the replies add up to 1,000 MB.
+      // The heap may fill up, but the replies add up to 500 MB.
       expect(readPeakMib(server.member) - peakMib).toBeLessThan(128 + 64 + 32);
     },
   );

@@ -199,7 +199,8 @@ export class ClusterMember extends PipedMember {
       ...(existsSync(hangingVolumeLibraryPath)
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),
-      ...(this.lacksExtension ? { ZK_EXTENSION: 'false' } : {}),
+      // A standalone server keeps the extension's part for TLS.
+      ...(this.lacksExtension && this.#environment.members > 1 ? { ZK_EXTENSION: 'false' } : {}),
       ...(certificateDirectory && buildTlsEnv(certificateDirectory, this.directory)),
       POD_NAME: this.name,
       POD_UID: `${this.name} ${this.#podGeneration}`,
