@@ -6,9 +6,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -60,6 +62,17 @@ final class ClientTlsHandler extends SslHandler {
   public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
     if (sha1Check != null) sha1Check.record((ByteBuf) message);
     super.channelRead(context, message);
+  }
+
+  /** Encrypting the queued replies of a closed connection would keep the event loop from its other connections. */
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+    if (context.channel().isActive()) {
+      super.write(context, message, promise);
+    } else {
+      ReferenceCountUtil.release(message);
+      promise.tryFailure(new ClosedChannelException());
+    }
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class UnsentReplies extends ChannelDuplexHandler {
   /** The connections that have fallen behind at some time. */
   private static final Set<Channel> SLOW_CHANNELS = ConcurrentHashMap.newKeySet();
   /** The last connection that was dropped. Its memory is free once its own event loop has closed it. */
-  private static Channel dropped;
+  private static volatile Channel dropped;
 
   /** Returns an initializer that puts this handler next to the socket, before the handlers of another initializer. */
   public static ChannelHandler addTo(ChannelHandler initializer) {
@@ -43,6 +43,11 @@ public final class UnsentReplies extends ChannelDuplexHandler {
     context.flush();
     Channel channel = context.channel();
     if (channel.isWritable() || !isFarBehind(channel)) return;
+    // If another event loop has dropped this connection, its request to close it waits behind the queued replies.
+    if (channel == dropped) {
+      context.close();
+      return;
+    }
     SLOW_CHANNELS.add(channel);
     if (PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() > MAX_USED_BYTES) dropSlowest();
   }

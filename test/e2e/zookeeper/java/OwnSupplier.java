@@ -15,7 +15,7 @@ public final class OwnSupplier implements Supplier<SSLContext> {
   public SSLContext get() {
     try {
       KeyManager keys = X509Util.createKeyManager(System.getProperty("own.keyStore"), "", "PEM");
-      SSLContext context = SSLContext.getInstance("TLS");
+      SSLContext context = SSLContext.getInstance("TLSv1.2");
       context.init(new KeyManager[] {keys}, new TrustManager[] {new X509AuthenticationProvider().getTrustManager()}, null);
       return context;
     } catch (GeneralSecurityException | X509Exception error) {
