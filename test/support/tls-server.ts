@@ -39,7 +39,7 @@ export function createPki() {
   workspace.issue('ca', { extensions: [CA_EXTENSION] });
   workspace.issue('server', {
     issuer: 'ca',
-    extensions: ['subjectAltName=IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3'],
+    extensions: ['subjectAltName=DNS:localhost,IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3'],
   });
   workspace.issue('client', { issuer: 'ca' });
   const read = (name: string) => ({
