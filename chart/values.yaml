@@ -46,7 +46,7 @@ image:
   # The image tag. If empty, it is the ZooKeeper version, which `scripts/build-image` uses as the tag. A released chart
   # defaults to the image of the same release.
   tag: ""
-  # The image digest (`sha256:…`). It overrides the tag.
+  # The image digest (`sha256:…`). It overrides the tag. With a digest here or in the tag, backups need `backup.image`.
   # schema: {pattern: "^(sha256:[0-9a-f]{64})?$"}
   digest: ""
   # The image pull policy.
@@ -133,6 +133,10 @@ sanity:
   # can commit.
   # schema: {pattern: "^(/.*)?$"}
   path: ""
+# Fields that an admission policy may require of every container of the controller, the Jobs and `helm test`:
+# `livenessProbe`, `readinessProbe` and `imagePullPolicy`. See "Quotas and admission policies" in docs/install.md.
+# schema: {type: object, additionalProperties: false, properties: {livenessProbe: {type: object}, readinessProbe: {type: object}, imagePullPolicy: {enum: [Always, IfNotPresent, Never]}}}
+jobContainers: {}
 
 ## ZooKeeper
 
@@ -302,6 +306,10 @@ dnsPolicy: ""
 # The DNS configuration of the pods.
 # schema: {type: object}
 dnsConfig: {}
+# The size limit of the chart's `emptyDir` volumes for logs and temporary files, in all pods. Kubernetes evicts a pod that
+# exceeds it, so leave room for any heap dump or archive that you write there.
+# schema: {pattern: "^([1-9][0-9.]*[kMGT]|[1-9][0-9.]*[KMGT]i)?$"}
+emptyDirSizeLimit: ""
 # Additional volumes.
 # schema: {items: {type: object, required: [name]}}
 extraVolumes: []
@@ -440,10 +448,11 @@ backup:
   # Volume mounts of the jobs.
   # schema: {items: {type: object, required: [name, mountPath]}}
   extraVolumeMounts: []
-  # Requests and limits of the jobs. Without `save`, the default memory limit is 1Gi, or the request if that is higher.
+  # Requests and limits of the jobs. The default memory limit is 1Gi, or 4Gi with `save`, or the request if that is higher.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }
+    limits: { cpu: "1" }
   # Labels of the job pods.
   # schema: {type: object, additionalProperties: {type: string}}
   podLabels: {}
@@ -714,6 +723,10 @@ tls:
     # name does not revoke its certificate.
     # schema: {uniqueItems: true, items: {type: string, maxLength: 64, pattern: '^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$'}}
     clients: []
+    # Adds key stores with a password to the applications' Secrets, as in a Certificate's `keystores`: `jks` or `pkcs12`, each
+    # with `create: true` and a `passwordSecretRef`. cert-manager renews no application's certificate while that Secret is missing.
+    # schema: {type: object, additionalProperties: false, properties: {jks: &store {type: object, required: [create], properties: {create: {type: boolean}, password: {type: string, minLength: 1}, passwordSecretRef: {type: object, required: [name, key], properties: {name: {type: string, minLength: 1}, key: {type: string, minLength: 1}}}}, oneOf: [{required: [passwordSecretRef]}, {required: [password]}]}, pkcs12: *store}}
+    keystores: {}
     # The common name of the members' certificates, evaluated as a template. SelfSigned issuers and many others need one. The
     # default is `<fullname>` with `createIssuers`, and otherwise none.
     commonName: ""
@@ -731,7 +744,7 @@ tls:
     # The lifetime of the members' and applications' certificates, such as `720h`. The default is 90 days.
     # schema: {pattern: "^([0-9]+h)?$"}
     duration: ""
-    # How long before expiry they are renewed, such as `360h`. The default is a third of the lifetime.
+    # How long before expiry they are renewed, such as `360h`. It must be less than `duration`. The default is a third of the lifetime.
     # schema: {pattern: "^([0-9]+h)?$"}
     renewBefore: ""
     # Additional DNS names for the certificate that clients see.

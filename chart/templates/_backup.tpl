@@ -82,7 +82,7 @@
 {{- $_ := set $lists $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (get $backup $key | default list)) | fromYamlArray) }}
 {{- end }}
 {{- $mounts := list (dict "name" "script" "mountPath" "/etc/zk-backup") (dict "name" "tmp" "mountPath" "/tmp") }}
-{{- $volumes := list (dict "name" "script" "configMap" (dict "name" $name)) (dict "name" "tmp" "emptyDir" dict) }}
+{{- $volumes := list (dict "name" "script" "configMap" (dict "name" $name)) (dict "name" "tmp" "emptyDir" (include "zk-entrypoint.emptyDir" $root | fromJson)) }}
 {{- if .mountsClaim }}
 {{- $mounts = append $mounts (dict "name" "backups" "mountPath" "/backups") }}
 {{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" ($backup.existingClaim | default $name))) }}
@@ -91,11 +91,12 @@
 {{- $request := divf (include "zk-entrypoint.quantity" ($resources.requests).memory) 1048576 | ceil | int }}
 {{- $context := ternary $values.containerSecurityContext (dict "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL"))) (not (empty $values.containerSecurityContext.enabled)) }}
 {{- /* The chart cannot know where a command of the user's writes, or how much memory it needs. */}}
+{{- $limit := 1024 }}
 {{- if $backup.save }}
 {{- $context = omit $context "readOnlyRootFilesystem" }}
-{{- else }}
-{{- $resources = merge $resources (dict "limits" (dict "memory" (printf "%dMi" (max 1024 $request)))) }}
+{{- $limit = 4096 }}
 {{- end }}
+{{- $resources = merge $resources (dict "limits" (dict "memory" (printf "%dMi" (max $limit $request)))) }}
 serviceAccountName: {{ $name }}
 {{- if not $values.podSecurityContext.enabled }}
 securityContext:

@@ -85,15 +85,26 @@ spec:
     encoding: PKCS8
   additionalOutputFormats: [{ type: CombinedPEM }]
   usages: [digital signature, client auth]
+  {{- with $values.keystores }}
+  keystores: {{ toJson . }}
+  {{- end }}
   {{- end }}
 {{- end }}
 
-{{- /* An Issuer. Arguments: root, name, spec. */}}
+{{- /* The annotation for an early sync wave. Argo CD fails a sync when it sees an Issuer whose CA does not exist yet. A wave that
+       the user has given the whole release takes precedence, because it could be earlier still. Arguments: root, wave. */}}
+{{- define "zk-entrypoint.syncWave" -}}
+{{- if not (hasKey .root.Values.commonAnnotations "argocd.argoproj.io/sync-wave") -}}
+argocd.argoproj.io/sync-wave: {{ quote .wave }}
+{{- end }}
+{{- end }}
+
+{{- /* An Issuer. Arguments: root, name, wave, spec. */}}
 {{- define "zk-entrypoint.issuer" -}}
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
-  {{- include "zk-entrypoint.metadata" . | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (set . "annotations" (include "zk-entrypoint.syncWave" . | fromYaml)) | trim | nindent 2 }}
 spec: {{ toJson .spec }}
 {{- end }}
 
@@ -122,6 +133,15 @@ tls.certManager.commonName has {{ len $commonName }} bytes, but a certificate al
 {{- end }}
 {{- if has $commonName $values.clients }}
 tls.certManager.clients includes {{ $commonName }}, so ACLs could not tell that application from the members: choose another name, or set tls.certManager.commonName
+{{- end }}
+{{- /* cert-manager's webhook refuses these (ValidateDuration), but only after Helm has applied the other objects. */}}
+{{- $lifetime := $values.duration | default "2160h" }}
+{{- $hours := trimSuffix "h" $lifetime | atoi }}
+{{- $renewalHours := trimSuffix "h" $values.renewBefore | atoi }}
+{{- if or (lt $hours 1) (gt $hours 2562047) }}
+tls.certManager.duration is {{ $lifetime }}, but cert-manager accepts only 1h to 2562047h
+{{- else if and $values.renewBefore (or (lt $renewalHours 1) (ge $renewalHours $hours)) }}
+tls.certManager.renewBefore is {{ $values.renewBefore }}, but must be at least 1h, and less than the lifetime of {{ $lifetime }}: change it, or tls.certManager.duration
 {{- end }}
 {{- with $values.privateKey }}
 {{- if and .size (ne (eq .algorithm "RSA") (ge (int .size) 2048)) }}

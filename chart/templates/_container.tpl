@@ -65,13 +65,18 @@
 {{- end }}
 {{- end }}
 
+{{- /* The `emptyDir` field of a volume for logs or temporary files, as JSON. */}}
+{{- define "zk-entrypoint.emptyDir" -}}
+{{- with .Values.emptyDirSizeLimit }}{{ dict "sizeLimit" . | toJson }}{{ else }}{}{{ end }}
+{{- end }}
+
 {{- define "zk-entrypoint.volumes" -}}
 - name: conf
   emptyDir: { sizeLimit: 1Mi }
 - name: log
-  emptyDir: {}
+  emptyDir: {{ include "zk-entrypoint.emptyDir" . }}
 - name: tmp
-  emptyDir: {}
+  emptyDir: {{ include "zk-entrypoint.emptyDir" . }}
 {{- if not .Values.persistence.enabled }}
 - name: data
   emptyDir: {}

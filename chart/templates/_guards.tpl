@@ -34,9 +34,7 @@
 {{- if not (or $values.persistence.dataLogDir.enabled $values.extraVolumeMounts (hasPrefix "/var/lib/zookeeper/" (include "zk-entrypoint.dataLogDir" . | trim))) }}
 {{- $problems = append $problems (printf "dataLogDir is %s, which is not on a mounted volume: set persistence.dataLogDir.enabled: true, or remove dataLogDir" $values.dataLogDir) }}
 {{- end }}
-{{- if and $hasBackupJobs $values.image.digest (not $backup.image) }}
-{{- $problems = append $problems "image.digest is set, so the image of the backup job cannot be derived from it: set backup.image" }}
-{{- end }}
+{{- $problems = concat $problems (include "zk-entrypoint.describeDigestProblems" . | splitList "\n" | compact) }}
 {{- if gt (len (compact (list $backup.remote $backup.save $backup.existingClaim))) 1 }}
 {{- $problems = append $problems "backup.remote, backup.save and backup.existingClaim are mutually exclusive: set only one" }}
 {{- end }}
@@ -170,6 +168,31 @@
 {{- if $problems }}
 {{- fail (printf "\n- %s" (join "\n- " $problems)) }}
 {{- end }}
+{{- end }}
+
+{{- /* Describes the images that have an invalid digest, or that would get one, one per line. */}}
+{{- define "zk-entrypoint.describeDigestProblems" -}}
+{{- $values := .Values }}
+{{- $image := include "zk-entrypoint.image" . }}
+{{- $hasBackupJobs := or $values.backup.enabled $values.restore.from }}
+{{- if include "zk-entrypoint.hasInvalidDigest" $image }}
+image.repository, image.tag and image.digest make {{ $image }}, which is not a valid image: remove the digest from the first two, and set image.digest
+{{- end }}
+{{- if and $hasBackupJobs (contains "@" $image) (not $values.backup.image) }}
+{{ ternary "image.tag has a digest" "image.digest is set" (empty $values.image.digest) }}, so the image of the backup job cannot be derived from it: set backup.image
+{{- end }}
+{{- range $key, $isUsed := dict "backup" $hasBackupJobs "managedUpgrades" $values.managedUpgrades.enabled }}
+{{- $given := (get $values $key).image }}
+{{- if and $isUsed (include "zk-entrypoint.hasInvalidDigest" $given) }}
+{{ $key }}.image is {{ $given }}, which is not a valid image: set {{ $key }}.image to NAME@sha256:HASH or NAME:TAG@sha256:HASH
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Returns `true` if an image has a digest that no container runtime accepts. `$` and `<` mark placeholders of deployment tools. */}}
+{{- define "zk-entrypoint.hasInvalidDigest" -}}
+{{- $valid := `^([^@]*/)?[^@/:]+(:\w[\w.-]*)?@(sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128})$` }}
+{{- if and (regexMatch `@|:sha\d+:` .) (not (regexMatch `[$<]` .)) (not (regexMatch $valid .)) }}true{{ end }}
 {{- end }}
 
 {{- /* Returns `true` for Bitnami's image, and for other projects' images on Docker Hub. Any other name, including a plain

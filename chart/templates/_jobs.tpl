@@ -28,7 +28,7 @@ spec:
        - spec: the rest of the pod, as YAML. Its fields, and those of its containers, take precedence.
        - overrides: values with the keys podLabels and podAnnotations
        - copiesOverrides: whether those are plain text, and not templates
-       - copiesAnnotations: whether the pod also gets the members' podAnnotations */}}
+       - copiesAnnotations: whether the pod also gets the annotations of the members' pods */}}
 {{- define "zk-entrypoint.jobPod" -}}
 {{- $root := .root }}
 {{- $values := $root.Values }}
@@ -37,13 +37,15 @@ spec:
 {{- fail (printf "the values for a Job's pod are not valid YAML: %s" .) }}
 {{- end }}
 {{- $members := dict }}
-{{- range $key := list "podAnnotations" "commonLabels" "nodeSelector" "affinity" }}
+{{- range $key := list "podAnnotations" "commonAnnotations" "commonLabels" "nodeSelector" "affinity" }}
 {{- $_ := set $members $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (index $values $key)) | fromYaml) }}
 {{- end }}
-{{- /* The sidecar of a service mesh would keep the pod running. */}}
+{{- /* An injected sidecar would keep the pod running. */}}
 {{- $metadata := dict
   "podLabels" (dict "sidecar.istio.io/inject" "false" "kuma.io/sidecar-injection" "disabled")
-  "podAnnotations" (dict "linkerd.io/inject" "disabled" "consul.hashicorp.com/connect-inject" "false") }}
+  "podAnnotations" (dict
+    "linkerd.io/inject" "disabled" "consul.hashicorp.com/connect-inject" "false" "dapr.io/enabled" "false"
+    "sidecar.opentelemetry.io/inject" "false" "vault.hashicorp.com/agent-pre-populate-only" "true") }}
 {{- range $key := keys $metadata }}
 {{- $overrides := get $.overrides $key }}
 {{- if not $.copiesOverrides }}
@@ -52,7 +54,7 @@ spec:
 {{- $_ := set $metadata $key (merge (dict) $overrides (get $metadata $key)) }}
 {{- end }}
 {{- if .copiesAnnotations }}
-{{- $_ := merge $metadata.podAnnotations $members.podAnnotations }}
+{{- $_ := merge $metadata.podAnnotations $members.podAnnotations $members.commonAnnotations }}
 {{- end }}
 
 {{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) (include "zk-entrypoint.pullSecrets" $root | fromYaml) }}
@@ -96,6 +98,7 @@ spec:
 {{- $_ := set $container $key $value }}
 {{- end }}
 {{- end }}
+{{- $_ := mergeOverwrite $container $values.jobContainers }}
 {{- end }}
 metadata:
   annotations:

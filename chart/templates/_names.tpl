@@ -111,6 +111,11 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{- /* Whether the members get a ServiceAccount token: `true` or `false`. */}}
+{{- define "zk-entrypoint.mountsToken" -}}
+{{ or .Values.automountServiceAccountToken .Values.markDeadPods (eq (include "zk-entrypoint.leavesByItself" .) "true") }}
+{{- end }}
+
 {{- /* Returns `true` if OpenShift assigns the user and group IDs. */}}
 {{- define "zk-entrypoint.platformAssignsIds" -}}
 {{- $mode := dig "compatibility" "openshift" "adaptSecurityContext" "auto" .Values.global }}

@@ -86,7 +86,7 @@ spec:
     spec:
       # Service links could set ZK_ variables unintentionally.
       enableServiceLinks: false
-      automountServiceAccountToken: {{ or $values.automountServiceAccountToken $values.markDeadPods (eq (include "zk-entrypoint.leavesByItself" $root) "true") }}
+      automountServiceAccountToken: {{ include "zk-entrypoint.mountsToken" $root }}
       {{- with include "zk-entrypoint.serviceAccountName" $root }}
       serviceAccountName: {{ . }}
       {{- /* A revision without an account must remove this alias too, or the API server restores the name from it. */}}

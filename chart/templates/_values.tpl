@@ -8,6 +8,10 @@
 {{- include "zk-entrypoint.fillDefaults" (dict "values" .Values "defaults" $defaults "prefix" "") }}
 {{- range $key := list "managedUpgrades" "backup" }}
 {{- with (get $.Values $key).resources }}
+{{- /* The defaults of earlier charts, which `--reuse-values` keeps, have no limits for backups. */}}
+{{- if and (eq $key "backup") (not (hasKey . "limits")) }}
+{{- $_ := set . "limits" (deepCopy $defaults.backup.resources.limits) }}
+{{- end }}
 {{- include "zk-entrypoint.alignResources" (dict "resources" . "defaults" (get $defaults $key).resources) }}
 {{- end }}
 {{- end }}

@@ -32,12 +32,13 @@
 
 {{- if $authorities }}
 ---
-{{ include "zk-entrypoint.issuer" (dict "root" . "name" (print $name "-self-signed") "spec" (dict "selfSigned" dict)) }}
+{{ include "zk-entrypoint.issuer" (dict "root" . "name" (print $name "-self-signed") "wave" -3 "spec" (dict "selfSigned" dict)) }}
 {{- end }}
+{{- $annotations := merge (include "zk-entrypoint.keepAnnotations" . | fromYaml) (include "zk-entrypoint.syncWave" (dict "root" . "wave" -2) | fromYaml) }}
 {{- range $authorities }}
 ---
 # A private CA. It outlasts the release, because cert-manager can be set to delete a Secret with its Certificate.
-{{ include "zk-entrypoint.certificateHead" (dict "root" $ "name" . "annotations" (include "zk-entrypoint.keepAnnotations" $ | fromYaml)) }}
+{{ include "zk-entrypoint.certificateHead" (dict "root" $ "name" . "annotations" $annotations) }}
   issuerRef: { name: {{ $name }}-self-signed }
   isCA: true
   commonName: {{ . }}
@@ -45,7 +46,7 @@
   duration: 175200h
   privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never }
 ---
-{{ include "zk-entrypoint.issuer" (dict "root" $ "name" . "spec" (dict "ca" (dict "secretName" .))) }}
+{{ include "zk-entrypoint.issuer" (dict "root" $ "name" . "wave" -1 "spec" (dict "ca" (dict "secretName" .))) }}
 {{- end }}
 {{- range $certificates }}
 ---

@@ -101,6 +101,10 @@ spec:
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* A policy that has just begun to require digests would deny the members' old image. */}}
+{{- if and (contains "@" (include "zk-entrypoint.image" .root)) (not (contains "@" $image)) }}
+{{- $image = "" }}
+{{- end }}
 serviceAccountName: {{ .account }}
 activeDeadlineSeconds: 270
 # The members' nodes have their image, even if the registry no longer does.

@@ -57,9 +57,10 @@ spec:
 {{- end }}
 {{- end }}
 {{- /* Empty directories replace the members' PVCs. */}}
-{{- $volumes := append (include "zk-entrypoint.volumes" $root | fromYamlArray) (dict "name" "data" "emptyDir" dict) }}
+{{- $emptyDir := include "zk-entrypoint.emptyDir" $root | fromJson }}
+{{- $volumes := append (include "zk-entrypoint.volumes" $root | fromYamlArray) (dict "name" "data" "emptyDir" $emptyDir) }}
 {{- if $values.persistence.dataLogDir.enabled }}
-{{- $volumes = append $volumes (dict "name" "data-log" "emptyDir" dict) }}
+{{- $volumes = append $volumes (dict "name" "data-log" "emptyDir" $emptyDir) }}
 {{- end }}
 {{- /* cert-manager issues a Secret only after the upgrade that adds its Certificate. The check decides whether that is early enough. */}}
 {{- $issuedSides := list }}
@@ -77,7 +78,7 @@ spec:
 # The pod has the host name of the first member, but no DNS record.
 hostname: {{ $pod }}
 subdomain: {{ include "zk-entrypoint.headlessServiceName" $root }}
-automountServiceAccountToken: {{ $values.automountServiceAccountToken }}
+automountServiceAccountToken: {{ include "zk-entrypoint.mountsToken" $root }}
 {{- with $serviceAccount }}
 serviceAccountName: {{ . }}
 {{- end }}

@@ -58,6 +58,7 @@ export function createClaimReader(claimName: string, image: string): BackupJob {
     name: CONTAINER,
     image,
     volumeMounts: [{ name: 'backups', mountPath: '/backups' }],
+    resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '256Mi' } },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
   const spec = {

@@ -44,15 +44,17 @@ export function findPodSecurityViolations(spec: YamlValue): string[] {
   ];
 }
 
-/** Returns the pod specs of all Pods and StatefulSets. */
-export const listPodSpecs = (objects: readonly YamlValue[]) =>
-  objects.flatMap((object) =>
-    stringAt(object, 'kind') === 'Pod'
-      ? [valueAt(object, 'spec')]
-      : stringAt(object, 'kind') === 'StatefulSet'
-        ? [valueAt(object, 'spec', 'template', 'spec')]
-        : [],
-  );
+/** Returns the pod or the pod template of each object that has one, with that object's kind and name. */
+export const listPods = (objects: readonly YamlValue[]) =>
+  objects.flatMap((object) => {
+    const owner = valueAt(object, 'spec', 'jobTemplate') ?? object;
+    const pod = valueAt(owner, 'spec', 'template') ?? owner;
+    const [kind, name] = [stringAt(object, 'kind'), stringAt(object, 'metadata', 'name')];
+    const [metadata, spec] = [valueAt(pod, 'metadata'), valueAt(pod, 'spec')];
+    return valueAt(spec, 'containers') ? [{ kind, name, metadata, spec }] : [];
+  });
+
+export const listPodSpecs = (objects: readonly YamlValue[]) => listPods(objects).map(({ spec }) => spec);
 
 /** The keys by which the API server identifies list items. Server-side apply rejects duplicates. */
 const LIST_MERGE_KEYS: Readonly<Record<string, (item: YamlValue) => string>> = {

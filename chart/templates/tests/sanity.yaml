@@ -3,6 +3,8 @@
 {{- $labels := include "zk-entrypoint.sanityLabels" . | fromYaml }}
 {{- $pod := include "zk-entrypoint.jobPod" (dict "root" . "labels" $labels "overrides" .Values.upgradeCheck "spec" (include "zk-entrypoint.sanityPodSpec" .)) | fromYaml }}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
+{{- /* Vault's injector would deny this pod, which has no token. */}}
+{{- $_ := set $hook "vault.hashicorp.com/agent-inject" "false" }}
 # The `helm test` pod writes to one member and reads from all others. Its labels keep the Services from selecting it.
 apiVersion: v1
 kind: Pod

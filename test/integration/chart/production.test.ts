@@ -79,6 +79,44 @@ describe.skipIf(HELM_PATH === '')('the production values', () => {
     expect(results.map(({ findings }) => findings)).toEqual([[]]);
   });
 
+  it('give key stores only to the applications', async () => {
+    const keystores = { jks: { create: true, passwordSecretRef: { name: 'stores', key: 'password' } } };
+    const flag = `--set-json=tls.certManager.keystores=${JSON.stringify(keystores)}`;
+    const found = (await render('zk', WITH_APP, flag)).filter(({ tree }) =>
+      valueAt(tree, 'spec', 'keystores'),
+    );
+    expect(found).toMatchObject([{ name: 'zk-client-app', tree: { spec: { keystores } } }]);
+  });
+
+  it("order the CAs for Argo CD, unless the user has chosen the release's wave", async () => {
+    const WAVE = 'argocd.argoproj.io/sync-wave';
+    const listWaves = async (...flags: string[]) =>
+      (await render('zk', ...flags)).flatMap(({ kind, name, tree }) => {
+        const wave = valueAt(tree, 'metadata', 'annotations', WAVE);
+        return wave === undefined ? [] : [[`${kind}/${name}`, wave]];
+      });
+    expect(Object.fromEntries(await listWaves())).toEqual({
+      'Issuer/zk-self-signed': '-3',
+      'Certificate/zk-clients-ca': '-2',
+      'Certificate/zk-quorum-ca': '-2',
+      'Issuer/zk-clients-ca': '-1',
+      'Issuer/zk-quorum-ca': '-1',
+    });
+    const waves = await listWaves(`--set-json=commonAnnotations={"${WAVE}":"-5"}`);
+    expect(new Set(waves.map(([, wave]) => wave))).toEqual(new Set(['-5']));
+  });
+
+  it.each([
+    'duration=1h',
+    'renewBefore=2159h',
+    'duration=010h,tls.certManager.renewBefore=9h',
+    'duration=4000h,tls.certManager.renewBefore=2160h',
+  ])('accept tls.certManager.%s', async (flag) => {
+    expect(listNames(await render('zk', `--set=tls.certManager.${flag}`))).toContain(
+      'Certificate/zk-server-tls',
+    );
+  });
+
   it('give two releases no common object', async () => {
     const first = listNames(await render('zk', WITH_APP));
     expect(listNames(await render('orders', WITH_APP)).filter((name) => first.includes(name))).toEqual([]);
@@ -112,6 +150,15 @@ describe.skipIf(HELM_PATH === '')('the production values', () => {
       'tls.client.trustBundle.configMapName has no effect',
     ],
     ['--set=tls.certManager.privateKey.size=4096', 'does not fit the algorithm ECDSA'],
+    ['--set=tls.certManager.duration=0h', 'duration is 0h'],
+    ['--set=tls.certManager.duration=00h', 'duration is 00h'],
+    ['--set=tls.certManager.duration=2562048h', 'duration is 2562048h'],
+    [`--set=tls.certManager.duration=${'9'.repeat(30)}h`, 'duration is 999'],
+    ['--set=tls.certManager.renewBefore=0h', 'renewBefore is 0h'],
+    ['--set=tls.certManager.renewBefore=2160h', 'renewBefore is 2160h'],
+    ['--set=tls.certManager.duration=24h,tls.certManager.renewBefore=360h', 'renewBefore is 360h'],
+    ['--set=tls.certManager.keystores.jks.create=true', 'passwordSecretRef'],
+    ['--set=tls.certManager.keystores.pkcs12.passwordSecretRef.name=stores', 'missing propert'],
     [`--set=tls.certManager.commonName=${'z'.repeat(65)}`, 'at most 64'],
   ])('are refused with %s', async (flag, message) => {
     await expect(render('zk', flag)).rejects.toThrow(message);

@@ -10,8 +10,9 @@ import { writeShellScript } from '../../support/run-program.ts';
 const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
 const ARCHIVE_BYTES = 10_000_000;
 
-/** A fake kubectl for members that accept every archive. zk-0 hangs at the step in $STALL. */
+/** A fake kubectl for members that accept every archive. It runs $BEFORE first. zk-0 hangs at the step in $STALL. */
 const FAKE_KUBECTL = `
+eval "$BEFORE"
 [ "$1" != get ] || { printf True; exit; }
 stall() { [ "$pod:$1" != "zk-0:$STALL" ] || sleep 600; }
 pod=$5
@@ -46,6 +47,45 @@ function createJob() {
   };
   return { directory, archiveDir, run };
 }
+
+describe.concurrent('the backup job and the API server', () => {
+  it.for([
+    [{}, '10.96.0.1'],
+    [{ NO_PROXY: '.example' }, '.example,10.96.0.1'],
+    [{ no_proxy: '.example' }, '.example,10.96.0.1'],
+  ] as const)(
+    'only kubectl bypasses the proxy, besides the exceptions in %j',
+    async ([given, expected], { expect }) => {
+      const { exitCode, output } = await createJob().run({
+        ...given,
+        KUBERNETES_SERVICE_HOST: '10.96.0.1',
+        BEFORE: `[ "$NO_PROXY $no_proxy" = '${expected} ${expected}' ] || exit 1`,
+        SAVE: 'cat >/dev/null; case "${NO_PROXY-}${no_proxy-}" in *10.96*) exit 1 ;; esac',
+        LOAD: `head -c ${ARCHIVE_BYTES} /dev/zero`,
+      });
+      expect(exitCode, output).toBe(0);
+    },
+  );
+
+  it.for(['get', 'exec'])('a failure of kubectl %s is not blamed on a member', async (verb, { expect }) => {
+    const BEFORE = `[ "$1" != ${verb} ] || { echo Forbidden >&2; exit 1; }`;
+    const { exitCode, output } = await createJob().run({ BEFORE });
+    expect([exitCode, output.split('\n').at(-1)]).toEqual([1, expect.stringContaining('the API server')]);
+    expect(output).not.toContain('not serving');
+  });
+
+  it.for([
+    ['get pod zk-0', 'zk-0, which cannot be reached through the API server'],
+    ['exec*zk-0*ready', 'zk-0, which is not serving'],
+  ] as const)('the job backs up the next member if "kubectl %s" fails', async ([pattern, message], { expect }) => {
+    const BEFORE = `case "$*" in ${pattern.replaceAll(' ', '*')}*) exit 1 ;; esac`;
+    expect(await createJob().run({ BEFORE })).toEqual({
+      exitCode: 0,
+      output: expect.stringContaining(message),
+      files: ['zk-1.tar'],
+    });
+  });
+});
 
 describe.concurrent('the watchdog of the backup job', () => {
   it.for(['check', 'first-byte', 'upload', 'verify'])(

@@ -9,7 +9,7 @@ const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/back
 /**
  * A fake kubectl for new members that wait for an archive. The upload to the pod in $FAILING fails, and that pod then
  * stops waiting if $STOPS_WAITING is set. The pods are Ready once every one of them has stopped waiting. The check of
- * the selection exits with $EMPTY_CHECK_CODE for an empty catalog, and with $CHECK_CODE for any other.
+ * the selection exits with $EMPTY_CHECK_CODE for an empty catalog, and with $CHECK_CODE for any other. $DENIAL is the error of the first exec.
  */
 const FAKE_KUBECTL = `
 cd "$DIRECTORY"
@@ -19,12 +19,14 @@ case "$*" in
     if [ "$(cat)" = end ]; then code=$EMPTY_CHECK_CODE; else code=$CHECK_CODE; fi
     [ -z "$code" ] || exit "$code"
     [ -z "$REFUSAL" ] || echo "refuse $REFUSAL"; echo end ;;
-  *' wants-upload') [ ! -e "$5" ] ;;
+  *' wants-upload')
+    if [ -n "$DENIAL" ] && [ ! -e denied ]; then touch denied; echo "$DENIAL" >&2; exit 1; fi
+    [ ! -e "$5" ] ;;
   *" $FAILING "*' upload') [ -z "$STOPS_WAITING" ] || touch "$5"; exit 69 ;;
   *' upload') touch "$5" ;;
 esac`;
 
-async function runRestoreJob(variables: Readonly<Record<string, string>>) {
+function startRestoreJob(variables: Readonly<Record<string, string>>) {
   const directory = createTempDirectory();
   writeShellScript(join(directory, 'kubectl'), FAKE_KUBECTL);
   for (const name of ['zk.tar', 'zk-2026-01-01T031700Z.tar']) writeFileSync(join(directory, name), '');
@@ -36,9 +38,18 @@ async function runRestoreJob(variables: Readonly<Record<string, string>>) {
     ...variables,
   };
   const options = { env, extendEnv: false, reject: false, all: true, timeout: 120_000 } as const;
-  const { exitCode, all } = await execa('sh', [JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], options);
+  return execa('sh', [JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], options);
+}
+
+async function runRestoreJob(variables: Readonly<Record<string, string>>) {
+  const { exitCode, all } = await startRestoreJob(variables);
   return { exitCode, lastLine: all.split('\n').at(-1) };
 }
+
+it('the restore job shows a refusal of the API server while it waits', async () => {
+  const DENIAL = 'Error from server (Forbidden): pods "zk-0" is forbidden';
+  expect(await startRestoreJob({ DENIAL })).toMatchObject({ exitCode: 0, stderr: DENIAL });
+});
 
 it('the restore job succeeds if a member stops waiting for its upload after other members have restored the archive', async () => {
   expect(await runRestoreJob({ FAILING: 'zk-2', STOPS_WAITING: '1' })).toEqual({

@@ -16,10 +16,15 @@ spec:
       # A job that hangs would otherwise block all later ones.
       activeDeadlineSeconds: 21600
       template:
-        # The sidecar of a service mesh would keep the pod running.
+        # An injected sidecar would keep the pod running.
         metadata:
           labels: { sidecar.istio.io/inject: "false", kuma.io/sidecar-injection: disabled }
-          annotations: { linkerd.io/inject: disabled, consul.hashicorp.com/connect-inject: "false" }
+          annotations:
+            linkerd.io/inject: disabled
+            consul.hashicorp.com/connect-inject: "false"
+            dapr.io/enabled: "false"
+            sidecar.opentelemetry.io/inject: "false"
+            vault.hashicorp.com/agent-pre-populate-only: "true"
         spec:
           restartPolicy: Never
           enableServiceLinks: false
@@ -44,6 +49,8 @@ spec:
                 - configMapRef: { name: zk-backup }
               resources:
                 requests: { cpu: 100m, memory: 128Mi }
+                # These leave room for a custom command, and for an overlay that raises the requests.
+                limits: { cpu: "2", memory: 4Gi }
               securityContext:
                 allowPrivilegeEscalation: false
                 capabilities: { drop: [ALL] }

@@ -20,6 +20,11 @@ require_count() { # VARIABLE VALUE
 
 ## Members
 
+# A proxy that is meant for the storage could not reach the API server's address in the cluster.
+bypassed=${NO_PROXY:-${no_proxy-}}
+bypassed=${bypassed:+$bypassed,}${KUBERNETES_SERVICE_HOST-}
+kubectl() { env NO_PROXY="$bypassed" no_proxy="$bypassed" kubectl "$@"; }
+
 # The watchdog kills the command if the member stalls during a backup. Such a member gets no further command.
 in_pod() ( # POD COMMAND...
   pod_name=$1 && shift
@@ -32,12 +37,16 @@ in_pod() ( # POD COMMAND...
   exit "$code"
 )
 
-# Succeeds if ZooKeeper in the pod serves clients. ZooKeeper is queried directly, because a pod can be Ready without a
-# quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
+# Succeeds if ZooKeeper in the pod serves clients, and returns 2 if kubectl cannot ask it. ZooKeeper is queried directly, because
+# a pod can be Ready without a quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
 # Without ZK_BACKUP_SCHEDULED=false, members of commit e327f2b3 would take this script for its earlier version.
 is_serving() { # POD
-  [ "$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = True ] &&
-    in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving ZK_BACKUP_SCHEDULED=false zk-entrypoint ready </dev/null >/dev/null
+  ready=$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}') || return 2
+  [ "$ready" = True ] || return 1
+  in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving ZK_BACKUP_SCHEDULED=false zk-entrypoint ready </dev/null >/dev/null && return
+  # kubectl exits with 1 for its own errors too.
+  [ -e "$work/stalled-$1" ] || in_pod "$1" true </dev/null >/dev/null 2>&1 || return 2
+  return 1
 }
 
 # Runs a step in $pod. `answer` then prints its instructions of one kind.
@@ -377,10 +386,16 @@ back_up() { # POD...
     echo "reading the archives in $location"
     read_catalog
   fi
-  refusal='' has_loss=false earlier_pods='' postponed_pods='' may_postpone=true
+  refusal='' has_loss=false earlier_pods='' postponed_pods='' unreachable_pods='' may_postpone=true
   [ $# -gt 1 ] || may_postpone=false
   for pod; do
-    is_serving "$pod" || { echo "skipping $pod, which is not serving" && continue; }
+    is_serving "$pod" || case $? in
+      1) echo "skipping $pod, which is not serving" && continue ;;
+      *)
+        echo "skipping $pod, which cannot be reached through the API server"
+        unreachable_pods="$unreachable_pods $pod" && continue
+        ;;
+    esac
     if runs_earlier_version; then earlier_pods="$earlier_pods $pod" && continue; fi
     if back_up_member; then return; fi
   done
@@ -395,7 +410,8 @@ back_up() { # POD...
   fi
   [ ! -s "$work/first-byte" ] || discard_upload
   [ -z "${SAVE-}" ] || location='the custom storage'
-  fail "${refusal:-no backup could be taken from $* and verified in $location; no archive was deleted}"
+  cause=${unreachable_pods:+; kubectl could not reach$unreachable_pods through the API server, see its errors above}
+  fail "${refusal:-no backup could be taken from $* and verified in $location$cause; no archive was deleted}"
 }
 
 ## Restore
@@ -465,7 +481,12 @@ check_selection() {
   [ -z "$(answer refuse)" ] || fail "$(answer refuse)"
 }
 
-wants_upload() { in_pod "$1" zk-entrypoint restore-step wants-upload </dev/null 2>/dev/null; } # POD
+# Errors are normal while a pod starts, but a refusal by the API server would make the job wait without an explanation.
+wants_upload() { # POD
+  in_pod "$1" zk-entrypoint restore-step wants-upload </dev/null 2>"$work/errors" && return
+  grep -iE 'forbidden|denied the request' "$work/errors" >&2 || true
+  return 1
+}
 
 # Uploads the archive to the members of a new ensemble that ask for it. Members of an existing ensemble never ask, so
 # the job then exits without contacting the backup storage.

@@ -27,12 +27,15 @@ spec:
       labels:
         app.kubernetes.io/name: zookeeper-upgrade
         zk-upgrade-of: zk
-        # The sidecar of a service mesh would keep the pod running.
+        # An injected sidecar would keep the pod running.
         sidecar.istio.io/inject: "false"
         kuma.io/sidecar-injection: disabled
       annotations:
         linkerd.io/inject: disabled
         consul.hashicorp.com/connect-inject: "false"
+        dapr.io/enabled: "false"
+        sidecar.opentelemetry.io/inject: "false"
+        vault.hashicorp.com/agent-pre-populate-only: "true"
     spec:
       restartPolicy: Never
       enableServiceLinks: false
