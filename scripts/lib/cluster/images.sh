@@ -22,10 +22,13 @@ load_image() { # IMAGE [NAME...]
 }
 
 import_image() { # NODE NAME [ALIAS...]
-  local node=$1 ctr=(ctr --namespace k8s.io images)
+  local node=$1 digest ctr=(ctr --namespace k8s.io images)
   shift
   run_on_node "$node" "${ctr[@]}" import - <"$archive" >/dev/null
-  [ $# = 1 ] || run_on_node "$node" "${ctr[@]}" tag --force "$@" </dev/null >/dev/null
+  [ $# != 1 ] || return 0
+  # Like a pull, this also makes the image available by its digest.
+  digest=$(run_on_node "$node" "${ctr[@]}" list "name==$1" </dev/null | awk 'NR == 2 { print $3 }')
+  run_on_node "$node" "${ctr[@]}" tag --force "$@" "${2%:*}@$digest" </dev/null >/dev/null
 }
 
 # Prints the name under which a kubelet looks for an image: zk-entrypoint:3.9 is docker.io/library/zk-entrypoint:3.9.

@@ -37,9 +37,14 @@ const readValues = (heading: string): Values =>
 const renderPods = async (values: Values, ...flags: string[]) =>
   listPods(parseYamlDocuments(await renderChartTemplates(values, [...EVERY_POD, ...flags])));
 const buildPods = (overlay: Overlay) => listPods(buildOverlay(overlay).map(({ tree }) => tree));
-const listContainers = ({ spec }: Pick<Pod, 'spec'>) => [...listAt(spec, 'initContainers'), ...listAt(spec, 'containers')];
-const listEmptyDirs = ({ spec }: Pod) => listAt(spec, 'volumes').filter((volume) => valueAt(volume, 'emptyDir'));
-const readImages = (pods: Pod[]) => pods.flatMap(listContainers).map((container) => stringAt(container, 'image'));
+const listContainers = ({ spec }: Pick<Pod, 'spec'>) => [
+  ...listAt(spec, 'initContainers'),
+  ...listAt(spec, 'containers'),
+];
+const listEmptyDirs = ({ spec }: Pod) =>
+  listAt(spec, 'volumes').filter((volume) => valueAt(volume, 'emptyDir'));
+const readImages = (pods: Pod[]) =>
+  pods.flatMap(listContainers).map((container) => stringAt(container, 'image'));
 
 const AMOUNTS = { cpu: expect.anything(), memory: expect.anything() };
 

@@ -77,14 +77,17 @@ describe.concurrent('the backup job and the API server', () => {
   it.for([
     ['get pod zk-0', 'zk-0, which cannot be reached through the API server'],
     ['exec*zk-0*ready', 'zk-0, which is not serving'],
-  ] as const)('the job backs up the next member if "kubectl %s" fails', async ([pattern, message], { expect }) => {
-    const BEFORE = `case "$*" in ${pattern.replaceAll(' ', '*')}*) exit 1 ;; esac`;
-    expect(await createJob().run({ BEFORE })).toEqual({
-      exitCode: 0,
-      output: expect.stringContaining(message),
-      files: ['zk-1.tar'],
-    });
-  });
+  ] as const)(
+    'the job backs up the next member if "kubectl %s" fails',
+    async ([pattern, message], { expect }) => {
+      const BEFORE = `case "$*" in ${pattern.replaceAll(' ', '*')}*) exit 1 ;; esac`;
+      expect(await createJob().run({ BEFORE })).toEqual({
+        exitCode: 0,
+        output: expect.stringContaining(message),
+        files: ['zk-1.tar'],
+      });
+    },
+  );
 });
 
 describe.concurrent('the watchdog of the backup job', () => {

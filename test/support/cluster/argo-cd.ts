@@ -7,6 +7,7 @@ import type { Namespace } from '../cluster-ensemble/namespace.ts';
 interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+  readonly spec?: { readonly ca?: { readonly secretName: string } };
 }
 
 const PHASES = ['PreSync', 'Sync', 'PostSync'];
@@ -27,7 +28,7 @@ function createTasks(manifest: Manifest) {
     manifest,
     id: `${manifest.kind}/${manifest.metadata.name}`,
     isHook: hooks !== undefined,
-    order: PHASES.indexOf(phase) * 1_000 + wave,
+    order: PHASES.indexOf(phase) * 10_000 + wave,
   }));
 }
 
@@ -48,7 +49,12 @@ export async function syncLikeArgoCd(
   for (const wave of Map.groupBy(tasks, ({ order }) => order).values()) {
     const replaced = wave.filter(({ isHook }) => isHook).map(({ id }) => id);
     if (replaced.length > 0) await namespace.kubectl('delete', '--ignore-not-found', ...replaced);
+    // Argo CD fails the sync if it sees an Issuer whose CA does not exist yet.
+    for (const secret of wave.flatMap(({ manifest }) => manifest.spec?.ca?.secretName ?? []))
+      await namespace.kubectl('get', 'secret', secret);
     await namespace.apply(...wave.map(({ manifest }) => manifest));
+    for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Certificate'))
+      await namespace.kubectl('wait', id, '--for=condition=Ready', '--timeout=5m');
     for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Job'))
       await waitForJob(namespace, id);
     for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Pod'))
