@@ -110,6 +110,8 @@ it('600 Java clients keep their sessions through a rolling restart of members wi
   const javaHome = getTestJavaHome();
   const classPath = await compileSessions({ zkHome: getTestZooKeeperHome(), javaHome }, pki.directory);
   const flags = listManyTlsSessionsFlags(inWorkspace('client.pem'), inWorkspace('ca.crt'));
+  // Each connection looks up the name of the server's address, and some DNS servers stall on hundreds of such queries.
+  flags.push('-Djdk.net.hosts.file=/etc/hosts');
   const finish = await openSessions(
     [join(javaHome, 'bin/java'), ...flags, ...listSessionsArguments(classPath)],
     {

@@ -33,8 +33,6 @@ export function listSessionsArguments(classPath: string): string[] {
 export function listManyTlsSessionsFlags(keyStore: string, trustStore: string): string[] {
   return [
     '-DwriteIntervalMs=10000',
-    // These clients use no SASL, for which each connection would look up the server's name.
-    '-Dzookeeper.sasl.client=false',
     '-Dzookeeper.client.secure=true',
     '-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
     `-Dzookeeper.ssl.keyStore.location=${keyStore}`,
