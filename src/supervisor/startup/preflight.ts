@@ -10,7 +10,7 @@ import { formatMemberIds } from './initial-observation.ts';
 import { getRecordedLoadFailure } from './load-failure.ts';
 import { queryPeersWithRetry, selectPeersToQuery } from './observe-peers.ts';
 import type { StartupServices } from './services.ts';
-import { predictFallback } from './snapshot-fallback.ts';
+import { predictFallback, predictLoad } from './snapshot-fallback.ts';
 import { adoptCommittedConfiguration } from './static-list.ts';
 
 /**
@@ -20,8 +20,8 @@ import { adoptCommittedConfiguration } from './static-list.ts';
 export interface PreflightOptions extends Pick<StartupServices, 'queryPeers' | 'getConsentState'> {
   readonly configuredEnsemble: Ensemble;
   /**
-   * True to report an error if ZooKeeper failed to load the same data at its previous start. The `start` command leaves
-   * this unset and lets ZooKeeper try again, because the failure may have been transient, such as a disk I/O error.
+   * True to report an error if ZooKeeper failed to load the same data at its previous start, or has no intact snapshot.
+   * The `start` command leaves this unset and lets ZooKeeper try, because the failure may be transient, such as a disk I/O error.
    */
   readonly reportsLoadFailure?: boolean;
   /**
@@ -123,7 +123,7 @@ async function selectLoadFailure(
     (finding) => reportsLoadFailure || (mayRepair && isRepairableCorruption(finding, volume.stateData)),
   );
   if (failures.length > 0) return failures;
-  const finding = await predictFallback(observation);
+  const finding = await (reportsLoadFailure ? predictLoad : predictFallback)(observation);
   return finding === undefined ? [] : [finding];
 }
 

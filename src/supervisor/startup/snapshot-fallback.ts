@@ -3,12 +3,12 @@
  * (FileSnap.deserialize). It must not vote if those logs have a gap, as they do after every SNAP sync.
  */
 import { getMaxRecordBytes } from '../../config/max-record-size.ts';
-import type { Finding } from '../../findings/finding.ts';
+import { createFinding, type Finding } from '../../findings/finding.ts';
 import { findNewestCompleteSnapshot } from '../../storage/io/read-data-files.ts';
 import { readReachForFallback } from '../../storage/io/record-start.ts';
 import type { VerifiedSnapshots } from '../../storage/io/scan-snapshot.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
-import { explainIntactSnapshot } from '../../storage/load-errors.ts';
+import { adviseResyncOrRestore, explainIntactSnapshot } from '../../storage/load-errors.ts';
 import {
   createDamagedSnapshotFinding,
   createGapFinding,
@@ -67,4 +67,19 @@ export async function predictFallback(
   const { intact } = snapshots ?? (await verifyMemberSnapshots(observation));
   const file = intact?.file ?? oldest;
   return file === newest ? undefined : checkFallback(observation, file.zxid, '', true);
+}
+
+/** Like `predictFallback`, but also reports a volume without an intact snapshot, on which ZooKeeper exits by itself. */
+export async function predictLoad(observation: MemberVolume): Promise<Finding | undefined> {
+  const { listing, accessError } = observation.volume.contents;
+  if (accessError !== undefined) return undefined;
+  const snapshots = await verifyMemberSnapshots(observation);
+  const finding = await predictFallback(observation, snapshots);
+  if (finding !== undefined || snapshots.intact !== undefined || snapshots.corrupt.length === 0)
+    return finding;
+  return createFinding('ZK-VOLUME-005', {
+    subject: listing.data.path,
+    problem: `ZooKeeper can load none of the snapshots (corrupt: ${snapshots.corrupt.map(({ name }) => name).join(', ')})`,
+    remedy: adviseResyncOrRestore(),
+  });
 }

@@ -30,3 +30,23 @@ it('the startup and backup refuse a volume that has no other snapshot', async ()
   expect(stdout + stderr).toContain('ZK-VOLUME-005');
   expect(await member.run('backup', '--to', member.archive)).toMatchObject({ exitCode: 69 });
 });
+
+it.each([
+  [['snapshot.100000002'], 78],
+  [['snapshot.100000002', 'snapshot.100000004'], 78],
+  [['snapshot.100000004'], 0],
+])(
+  'check tells whether a snapshot with a correct checksum is left (damaged: %j)',
+  async (damaged, exitCode) => {
+    const intact = encodeSnapshot(transactions.slice(0, 2));
+    const flipped = Buffer.from(intact.toString('latin1').replace('xxx', 'xyx'), 'latin1');
+    const member = await createStoppedMember({
+      'snapshot.100000002': intact,
+      ...Object.fromEntries(damaged.map((name) => [name, flipped])),
+      'log.100000001': encodeLog(transactions),
+    });
+    const result = await member.run('check');
+    expect(result.exitCode, result.stdout + result.stderr).toBe(exitCode);
+    expect((result.stdout + result.stderr).includes('ZK-VOLUME-005')).toBe(exitCode !== 0);
+  },
+);
