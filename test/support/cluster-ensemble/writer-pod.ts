@@ -22,7 +22,7 @@ export async function createWriterPod(namespace: Namespace): Promise<void> {
     args: ['sleep', 'infinity'],
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     // Request CPU, so that a busy node does not starve the clients and inflate the outages that they measure.
-    resources: { requests: { cpu: '250m' } },
+    resources: { requests: { cpu: '250m', memory: '128Mi' }, limits: { cpu: '2', memory: '4Gi' } },
     volumeMounts: [{ name: 'program', mountPath: '/program' }],
   };
   const spec = {

@@ -6,12 +6,12 @@ import { readDocumentedBlocks } from './documentation.ts';
 
 const IMAGE_NAME = 'registry.example/zk-entrypoint';
 
-/** What the installation guide asks for: three members, three containers of managed upgrades, and two of backups. */
+/** What the installation guide asks for (three members, three containers of managed upgrades and two of backups), and the writer. */
 const QUOTA = {
-  'requests.cpu': '2',
-  'requests.memory': `${3 * 1_024 + 5 * 128}Mi`,
-  'limits.cpu': '11',
-  'limits.memory': `${3 * 1_024 + 3 * 256 + 2 * 1_024}Mi`,
+  'requests.cpu': '2250m',
+  'requests.memory': `${3 * 1_024 + 5 * 128 + 128}Mi`,
+  'limits.cpu': `${3 * 2 + 3 + 2 + 2}`,
+  'limits.memory': `${3 * 1_024 + 3 * 256 + 2 * 1_024 + 4_096}Mi`,
 };
 
 const CONTAINERS = 'object.spec.containers + object.spec.?initContainers.orValue([])';
@@ -39,6 +39,9 @@ export async function enforcePolicies(namespace: Namespace): Promise<string> {
             { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] },
           ],
         },
+        matchConditions: [
+          { name: 'not-the-writer', expression: "object.metadata.?name.orValue('') != 'writer'" },
+        ],
         validations: Object.entries(RULES).map(([rule, expression]) => ({
           expression,
           message: `${rule} are required`,

@@ -29,10 +29,12 @@ it('the production values install, upgrade, back up and restore under a quota an
   await release.upgrade('--set=maxClientCnxns=100');
   await release.expectComplete();
   expect(new Set([...uids, ...(await release.uids())]).size).toBe(6);
-  await writer.verifyNoWriteLost();
+  expect(await writer.findMissing([...writer.writes])).toEqual({ 'zk-0': [], 'zk-1': [], 'zk-2': [] });
 
   const checkpoint = await recordWritesAroundBackup(writer, () => runBackupJob(namespace));
-  const image = (await namespace.kubectl('get', 'pod', 'zk-0', '-o=jsonpath={.spec.containers[0].image}')).trim();
+  const image = (
+    await namespace.kubectl('get', 'pod', 'zk-0', '-o=jsonpath={.spec.containers[0].image}')
+  ).trim();
   expect(await fetchNewestArchive(namespace, `--pvc zk-backup --image ${image}`)).toHaveLength(1);
   await restore(namespace, '--from', 'latest');
   await expectRestoredState(writer, checkpoint);
