@@ -1,6 +1,10 @@
+import { join } from 'node:path';
+import type { DataDirListing } from '../../storage/data-files.ts';
 import { hideCorruptSnapshot } from '../../storage/io/corrupt-snapshots.ts';
 import { flushRetainedSnapshots, verifyAndFlush } from '../../storage/io/purge.ts';
+import { readTxnLog } from '../../storage/io/read-data-files.ts';
 import type { VerifiedSnapshots } from '../../storage/io/scan-snapshot.ts';
+import { hasValidChecksum } from '../../storage/txn-log.ts';
 import type { MemberContext } from '../context.ts';
 
 /**
@@ -17,8 +21,7 @@ export async function makeZooKeeperPurgeSafe(
   const retained = await flushRetainedSnapshots(data);
   if (intact !== undefined && retained.includes(intact.file)) {
     // Without a later transaction, the server overwrites that snapshot in place, so it takes a second one.
-    const isOverwritten = listing.log.logs.every(({ zxid }) => zxid <= intact.file.zxid);
-    if (!isOverwritten || data.snapshots.length <= retained.length) return true;
+    if (data.snapshots.length <= retained.length || hasLaterLog(listing.log, intact.file.zxid)) return true;
     for (const file of retained)
       if (file.zxid < intact.file.zxid && (await verifyAndFlush(data, file))) return true;
   }
@@ -27,6 +30,17 @@ export async function makeZooKeeperPurgeSafe(
     'too few of the three newest snapshots are intact and on disk, so only the supervisor purges old files until the next start',
   );
   return false;
+}
+
+/** Checks for a log that begins after `zxid` and has a transaction. A crash can leave a new log without one. */
+function hasLaterLog({ path, logs }: DataDirListing, zxid: bigint): boolean {
+  const next = logs.findLast((file) => file.zxid > zxid);
+  let hasTransaction = false;
+  if (next !== undefined)
+    readTxnLog(join(path, next.name), (record) => {
+      hasTransaction ||= hasValidChecksum(record);
+    });
+  return hasTransaction;
 }
 
 /**
