@@ -448,7 +448,8 @@ backup:
   # Volume mounts of the jobs.
   # schema: {items: {type: object, required: [name, mountPath]}}
   extraVolumeMounts: []
-  # Requests and limits of the jobs. The default memory limit is 1Gi, or 4Gi with `save`, or the request if that is higher.
+  # Requests and limits of the jobs. The default memory limit is 1Gi, or 2Gi with `save`, or the request if that is higher.
+  # `limits.cpu: null` removes the CPU limit.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }

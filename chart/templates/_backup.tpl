@@ -94,7 +94,7 @@
 {{- $limit := 1024 }}
 {{- if $backup.save }}
 {{- $context = omit $context "readOnlyRootFilesystem" }}
-{{- $limit = 4096 }}
+{{- $limit = 2048 }}
 {{- end }}
 {{- $resources = merge $resources (dict "limits" (dict "memory" (printf "%dMi" (max $limit $request)))) }}
 serviceAccountName: {{ $name }}

@@ -192,7 +192,7 @@ image.repository, image.tag and image.digest make {{ $image }}, which is not a v
 {{- /* Returns `true` if an image has a digest that no container runtime accepts. `$` and `<` mark placeholders of deployment tools. */}}
 {{- define "zk-entrypoint.hasInvalidDigest" -}}
 {{- $valid := `^([^@]*/)?[^@/:]+(:\w[\w.-]*)?@(sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128})$` }}
-{{- if and (regexMatch `@|:sha\d+:` .) (not (regexMatch `[$<]` .)) (not (regexMatch $valid .)) }}true{{ end }}
+{{- if and (regexMatch `@|(^|[:/])sha\d+:` .) (not (regexMatch `[$<]` .)) (not (regexMatch $valid .)) }}true{{ end }}
 {{- end }}
 
 {{- /* Returns `true` for Bitnami's image, and for other projects' images on Docker Hub. Any other name, including a plain

@@ -89,11 +89,13 @@ spec:
 {{- define "zk-entrypoint.preflightPodSpec" }}
 {{- $set := include "zookeeper.fullname" .root }}
 {{- $image := "" }}
+{{- $imageId := "" }}
 {{- range until (int .root.Values.replicaCount) }}
 {{- if not $image }}
 {{- $pod := lookup "v1" "Pod" $.root.Release.Namespace (printf "%s-%d" $set .) }}
 {{- range dig "status" "containerStatuses" list $pod }}
 {{- if and .ready (eq .name "zookeeper") }}
+{{- $imageId = .imageID | default "" }}
 {{- range $pod.spec.containers }}
 {{- $image = ternary .image $image (eq .name "zookeeper") }}
 {{- end }}
@@ -101,9 +103,10 @@ spec:
 {{- end }}
 {{- end }}
 {{- end }}
-{{- /* A policy that has just begun to require digests would deny the members' old image. */}}
+{{- /* A policy that has just begun to require digests would deny the members' tag. */}}
 {{- if and (contains "@" (include "zk-entrypoint.image" .root)) (not (contains "@" $image)) }}
-{{- $image = "" }}
+{{- $name := regexReplaceAll `:[^:/]*$` $image "" }}
+{{- $image = ternary $imageId "" (hasPrefix (print $name "@") $imageId) }}
 {{- end }}
 serviceAccountName: {{ .account }}
 activeDeadlineSeconds: 270

@@ -128,17 +128,24 @@ describe.skipIf(HELM_PATH === '')('every pod of the chart', () => {
     expect(listAt(member?.spec, 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
   });
 
-  it('is pinned in the upgrade that introduces digests, although the members still run a tag', async () => {
+  it.each([
+    ['registry.example/zk@sha256:', true],
+    // An image that was imported into the node cannot be found by this name.
+    ['import-2026-01-31@sha256:', false],
+    ['sha256:', false],
+  ])('is pinned in the upgrade that introduces digests (the members run %s)', async (prefix, isUsed) => {
+    const imageID = prefix + 'cd'.repeat(32);
     const member = {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { name: 'zoo-0' },
-      spec: { containers: [{ name: 'zookeeper', image: 'zk-entrypoint:3.9' }] },
-      status: { containerStatuses: [{ name: 'zookeeper', ready: true }] },
+      spec: { containers: [{ name: 'zookeeper', image: 'registry.example/zk:3.9' }] },
+      status: { containerStatuses: [{ name: 'zookeeper', ready: true, imageID }] },
     };
     const flags = await useApiServer(extractObjects([member]));
     const pods = await renderPods(readValues('Quotas and admission policies'), ...flags, '--is-upgrade');
     for (const image of readImages(pods)) expect(image).toMatch(PINNED);
+    expect(readImages(pods).includes(imageID)).toBe(isUsed);
   });
 
   it.each(['podAnnotations', 'commonAnnotations'])(
@@ -193,6 +200,7 @@ describe.skipIf(HELM_PATH === '')('a digest', () => {
     [{ image: { repository: `zk-entrypoint@${DIGEST}`, digest: DIGEST } }, 'image.digest'],
     [{ backup: { image: `zk-entrypoint@${DIGEST}-backup` } }, 'backup.image'],
     [{ backup: { image: `zk-entrypoint:${DIGEST}` } }, 'backup.image'],
+    [{ backup: { image: DIGEST } }, 'backup.image'],
     [{ managedUpgrades: { image: `zk-entrypoint@${HASH}` } }, 'managedUpgrades.image'],
   ])('in %j is refused, with the advice to set %s', async (values, name) => {
     expect(await listRefused({ backup: BACKUP, ...values })).toEqual([name]);

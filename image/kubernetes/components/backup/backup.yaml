@@ -50,7 +50,7 @@ spec:
               resources:
                 requests: { cpu: 100m, memory: 128Mi }
                 # These leave room for a custom command, and for an overlay that raises the requests.
-                limits: { cpu: "2", memory: 4Gi }
+                limits: { cpu: "2", memory: 2Gi }
               securityContext:
                 allowPrivilegeEscalation: false
                 capabilities: { drop: [ALL] }
