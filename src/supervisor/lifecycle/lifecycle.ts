@@ -86,6 +86,7 @@ export class Lifecycle {
    * restart in the same process.
    */
   hasReceivedStopSignal = false;
+  readonly #ignoredSignals = new Set<CaughtSignal>();
   readonly #abortedStartup = Promise.withResolvers<ExitReason>();
 
   constructor(deps: LifecycleDeps) {
@@ -206,11 +207,16 @@ export class Lifecycle {
     if (phase === 'stopped') return;
     if (isStopSignal(signal)) return this.stop(signal);
     if (signal === 'SIGUSR1') return this.#deps.log('info', this.#describeState());
-    if (signal !== 'SIGQUIT') return this.#deps.log('warn', `${signal} is ignored`);
-    if (jvm === undefined)
-      return this.#deps.log('warn', 'SIGQUIT is ignored because the JVM has not started yet');
+    if (signal !== 'SIGQUIT') return this.#ignoreSignal(signal);
+    if (jvm === undefined) return this.#ignoreSignal(signal, ' because the JVM has not started yet');
     jvm.send(signal);
     this.#deps.log('info', 'SIGQUIT was forwarded to the JVM, which prints a thread dump');
+  }
+
+  /** Logs each signal only once, because a profiler sends many per second. */
+  #ignoreSignal(signal: CaughtSignal, reason = ''): void {
+    if (!this.#ignoredSignals.has(signal)) this.#deps.log('warn', `${signal} is ignored${reason}`);
+    this.#ignoredSignals.add(signal);
   }
 
   /**

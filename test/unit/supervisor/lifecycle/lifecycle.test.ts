@@ -107,6 +107,15 @@ it.each([
   },
 );
 
+it('each ignored signal is logged once, because a profiler sends many per second', async () => {
+  const { lines } = await simulate('QUIT, QUIT, PROF, prepared, PROF, USR2, PROF, USR2');
+  expect(lines.filter((line) => line.includes('ignored'))).toEqual([
+    'warn SIGQUIT is ignored because the JVM has not started yet',
+    'warn SIGPROF is ignored',
+    'warn SIGUSR2 is ignored',
+  ]);
+});
+
 it('the supervisor restarts the JVM to switch to dynamic membership, unless the JVM fails or SIGTERM arrives in the meantime', async () => {
   const restartsAfter = async (events: string) =>
     (await simulate(`prepared, answered, go dynamic, ${events}`)).ending?.reason.startsAgain;
