@@ -48,11 +48,12 @@ const PLUGIN_LOADER =
   'require("vm").compileFunction(require("fs").readFileSync(process.argv[1], "utf8"), ["require"])(require)';
 
 /**
- * Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript. Without `--`, Node.js would read --env-file.
+ * Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript, and ignores the variables for Node.js
+ * applications. Without `--`, Node.js would read --env-file.
  * `node kubectl-zk` bypasses the loader, so the file must also run as an ES module, which has no `require`.
  */
 const PLUGIN_HEADER = `#!/bin/sh
-':' //; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
+':' //; unset NODE_OPTIONS NODE_USE_ENV_PROXY; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
 'use strict';
 var require = require ?? process.getBuiltinModule('module').createRequire(process.execPath);
 `;

@@ -25,13 +25,13 @@ find_generated_config() {
 }
 
 # Removes the server-only JVM options (memory, agents and JMX) from a variable. Other system properties are kept,
-# because a client may need them. A value that contains quotes is left unchanged.
+# because a client may need them. Java's own variables support quotes, whereas JVMFLAGS is split at all whitespace.
 keep_only_system_properties() { # NAME
-  local options kept=() option
-  if [ -z "${!1-}" ] || [[ ${!1} == *[\"\']* ]]; then return; fi
-  read -rd '' -a options <<<"${!1}"
-  for option in "${options[@]}"; do
-    case $option in
+  local rest=${!1-} kept=() option word=$'([^[:space:]"\']|"[^"]*"|\'[^\']*\')+'
+  if [ "$1" = JVMFLAGS ]; then word='[^[:space:]]+'; fi
+  while [[ $rest =~ ^[[:space:]]*($word)([[:space:]]|$) || $rest =~ ^[[:space:]]*([^[:space:]].*) ]]; do
+    option=${BASH_REMATCH[1]} rest=${rest:${#BASH_REMATCH[0]}}
+    case ${option//[\"\']/} in
       -Dcom.sun.management.* | -Djava.rmi.server.*) ;;
       -D*) kept+=("$option") ;;
     esac

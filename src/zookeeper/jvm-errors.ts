@@ -25,16 +25,16 @@ const ERROR_KEYWORD_PATTERN = /error|exception|\bnot\b|cannot|unable|fail|invali
  */
 export function extractJvmError(text: string): string | undefined {
   const lines = text.replace(LINKAGE_ERROR_PREFIX, '').split(/\r?\n/);
-  const [firstRelevantLine] = lines.filter((line) => !IRRELEVANT_LINE_PATTERN.test(line));
-  if (
-    firstRelevantLine === undefined ||
-    !(JVM_CREATION_FAILED_PATTERN.test(text) || ERROR_KEYWORD_PATTERN.test(firstRelevantLine))
-  )
-    return undefined;
-  const rootCauseLine = UNCAUGHT_EXCEPTION_PATTERN.test(firstRelevantLine)
+  const relevantLines = lines.filter((line) => !IRRELEVANT_LINE_PATTERN.test(line));
+  // A Java agent may print other lines before the error.
+  const errorLine =
+    relevantLines.find((line) => ERROR_KEYWORD_PATTERN.test(line)) ??
+    (JVM_CREATION_FAILED_PATTERN.test(text) ? relevantLines[0] : undefined);
+  if (errorLine === undefined) return undefined;
+  const rootCauseLine = UNCAUGHT_EXCEPTION_PATTERN.test(errorLine)
     ? lines.findLast((line) => line.startsWith('Caused by: '))
     : undefined;
-  return (rootCauseLine ?? firstRelevantLine)
+  return (rootCauseLine ?? errorLine)
     .replace(UNCAUGHT_EXCEPTION_PATTERN, '')
     .replace(/^(?:# |Caused by: |Error: |(?:\[[^\]]*\])+ )/, '')
     .replace(/; nested exception is: *$/, '')

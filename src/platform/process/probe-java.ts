@@ -1,6 +1,8 @@
 import { execa } from 'execa';
 import { getBaseExecaOptions } from './subprocess.ts';
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
 const JAVA_TIMEOUT_MS = 5_000;
 const MAX_OUTPUT_BYTES = 1_048_576;
 
@@ -18,21 +20,23 @@ export async function getJavaVersionOutput(
 export async function getJavaStartupError(
   javaPath: string,
   flags: readonly string[],
+  variables: Variables = {},
 ): Promise<string | undefined> {
-  const result = await runJava(javaPath, flags);
+  const result = await runJava(javaPath, flags, variables);
   return result?.failed ? result.output : undefined;
 }
 
 async function runJava(
   javaPath: string,
   flags: readonly string[],
+  variables: Variables = {},
 ): Promise<{ output: string; failed: boolean } | undefined> {
-  // Pass only these environment variables to java, because the others may contain secrets or additional JVM
+  // Java inherits only these environment variables, because the others may contain secrets or additional JVM
   // flags.
   const { PATH, LD_LIBRARY_PATH } = process.env;
   const { exitCode, stdout, stderr } = await execa(javaPath, [...flags, '-version'], {
     ...getBaseExecaOptions(),
-    env: { PATH, LD_LIBRARY_PATH, LC_ALL: 'C' },
+    env: { ...variables, PATH, LD_LIBRARY_PATH, LC_ALL: 'C' },
     extendEnv: false,
     stdin: 'ignore',
     stripFinalNewline: false,

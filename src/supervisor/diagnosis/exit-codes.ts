@@ -59,7 +59,7 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
         ? 'the ZooKeeper log has the reason'
         : `the server failed with "${escapeControlChars(reportedError, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
-      findKnownRemedy(reportedError, platform) ??
+      findKnownRemedy(reportedError, platform, context.agentVariables) ??
       `read the last ERROR in the log (${selectPlatformAdvice(platform, { kubernetes: 'kubectl logs --previous', docker: 'docker logs', machine: 'the output of zk-entrypoint start' })})`,
   };
 }
@@ -99,7 +99,7 @@ const KNOWN_EXIT_CODES: Readonly<Record<number, readonly [meaning: string, remed
   132: NATIVE_CRASH_EXPLANATION,
   134: [
     'the JVM itself crashed; hs_err_pid*.log in its working directory or on stdout shows where',
-    'update the JRE and remove native agents from JVMFLAGS; if -XX:+CrashOnOutOfMemoryError is set, raise ZK_HEAP_SIZE',
+    'update the JRE and remove native agents from JVMFLAGS and JAVA_TOOL_OPTIONS; if -XX:+CrashOnOutOfMemoryError is set, raise ZK_HEAP_SIZE',
   ],
   135: NATIVE_CRASH_EXPLANATION,
   136: NATIVE_CRASH_EXPLANATION,

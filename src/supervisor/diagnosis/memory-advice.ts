@@ -14,6 +14,8 @@ export interface JvmExitContext {
   readonly usesNetty?: boolean | undefined;
   /** The flags of the JVM, including those from variables such as JAVA_TOOL_OPTIONS. */
   readonly jvmFlags?: readonly string[] | undefined;
+  /** The variables that load the Java agents which may have caused `reportedError`. */
+  readonly agentVariables?: readonly string[] | undefined;
   /** The size of the newest snapshot. */
   readonly snapshotBytes?: number | undefined;
   /** The size that the cache of recent transactions reaches. It is undefined if the extension bounds that cache. */

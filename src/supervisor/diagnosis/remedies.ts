@@ -5,6 +5,7 @@ import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 /** Returns patterns for errors of Java and ZooKeeper, each with its remedy. The first match applies. */
 const listKnownRemedies = (
   platform: Platform | undefined,
+  agentVariables: readonly string[],
 ): readonly (readonly [pattern: RegExp, remedy: string])[] => [
   [
     /(?:Bind|Socket)Exception: Permission denied/,
@@ -36,7 +37,7 @@ const listKnownRemedies = (
   ],
   [
     /agent|zip file or JAR manifest/i,
-    'correct the path and the options of the agent in JVMFLAGS, or remove it',
+    `correct the path and the options of the agent in ${agentVariables.join(' or ') || 'JVMFLAGS'}, or remove it`,
   ],
   [/UnsupportedClassVersionError/, 'install a newer JRE in the image, or point JAVA_HOME to one'],
   [
@@ -55,9 +56,13 @@ const listKnownRemedies = (
  * Returns the remedy for an error message of Java, ZooKeeper or the system, or undefined if the error is not
  * known.
  */
-export function findKnownRemedy(message = '', platform?: Platform): string | undefined {
+export function findKnownRemedy(
+  message = '',
+  platform?: Platform,
+  agentVariables: readonly string[] = [],
+): string | undefined {
   return (
-    listKnownRemedies(platform).find(([pattern]) => pattern.test(message))?.[1] ??
+    listKnownRemedies(platform, agentVariables).find(([pattern]) => pattern.test(message))?.[1] ??
     findSystemErrorRemedy(message)
   );
 }

@@ -5,7 +5,8 @@ import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
 import { readCommitLogCount } from '../../config/validation/extra-config.ts';
-import { listJvmArguments } from '../../config/validation/jvm/command-line.ts';
+import { listAgentVariables, listJvmArguments } from '../../config/validation/jvm/command-line.ts';
+import { VARIABLES_READ_BY_JAVA } from '../../config/validation/jvm/flags.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { createFinding, type Finding, formatProblem, selectRemedy } from '../../findings/finding.ts';
 import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
@@ -14,7 +15,7 @@ import { tryOrUndefined } from '../../platform/errors.ts';
 import { resolveRealPath } from '../../platform/fs/paths.ts';
 import { probeWriteError } from '../../platform/fs/probe-write.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
-import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
+import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import { measureCommitLog } from '../../storage/io/commit-log-size.ts';
 import { findFullDirectory } from '../../storage/io/free-space.ts';
@@ -108,7 +109,7 @@ async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmEx
   if (errorMessage === undefined && !hasResponded) {
     errorMessage =
       extractJvmError(fatalErrorMonitor.stderrTail) ??
-      (mayBeStartupFailure ? await reproduceJvmError(config) : undefined);
+      (mayBeStartupFailure ? await reproduceJvmError(config, resolution) : undefined);
     const isFlagError = mayBeStartupFailure && REJECTED_FLAG_PATTERN.test(errorMessage ?? '');
     const flagFinding = isFlagError ? await findRejectedFlag(config, resolution) : undefined;
     if (flagFinding !== undefined) return addFindingToExitReason(reason, flagFinding);
@@ -122,12 +123,13 @@ async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmEx
     oomKillCount === undefined || oomKillsAtStart === undefined ? undefined : oomKillCount > oomKillsAtStart;
   const limitBytes = memory.memorySource === 'limit' ? memory.memoryBytes : undefined;
   const memoryDetails = collectMemoryDetails(config, limitBytes, isVolumeResponsive);
-  const jvmFlags = listJvmArguments(resolution.validationInput).map(({ argument }) => argument);
+  const jvmArguments = listJvmArguments(resolution.validationInput);
   return {
     ...reason,
     ...explainExit(exit, {
       ...memoryDetails,
-      jvmFlags,
+      jvmFlags: jvmArguments.map(({ argument }) => argument),
+      agentVariables: listAgentVariables(jvmArguments, errorMessage ?? ''),
       commitLogBytes: isVolumeResponsive ? measureUnboundedCommitLog(evidence, exit) : undefined,
       oomKilled,
       reportedError: errorMessage,
@@ -200,11 +202,20 @@ async function findRejectedFlag(
 /**
  * Runs Java again with the same flags but without ZooKeeper, and returns the error that Java prints. This is needed
  * because Java prints some startup errors to stdout, which the supervisor did not capture in the real run.
+ * Variables such as JAVA_TOOL_OPTIONS are added only in a second attempt, so that an agent's output cannot hide the error.
  */
-async function reproduceJvmError({ input, plan }: ResolvedConfig): Promise<string | undefined> {
+async function reproduceJvmError(
+  { input, plan }: ResolvedConfig,
+  { validationInput }: ConfigResolution,
+): Promise<string | undefined> {
   const { file, args } = plan.java;
   if (file !== input.java) return undefined;
-  return extractJvmError((await getJavaVersionOutput(file, omitMainClass(args))) ?? '');
+  const run = async (env = {}) =>
+    extractJvmError((await getJavaStartupError(file, omitMainClass(args), env)) ?? '');
+  const variables = Object.entries(validationInput.jvm.variables).filter(([name]) =>
+    VARIABLES_READ_BY_JAVA.includes(name),
+  );
+  return (await run()) ?? (variables.length > 0 ? run(Object.fromEntries(variables)) : undefined);
 }
 
 /** Lists the ports from zoo.cfg on which another process is listening, now that the server has exited. */

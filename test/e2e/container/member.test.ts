@@ -168,9 +168,15 @@ it.skipIf(!canRunContainers)(
     const reportScript =
       "console.log('node');process.on('exit',()=>console.log(process.listenerCount('zk-entrypoint:started')))";
     const options = `NODE_OPTIONS=--import=data:text/javascript,${reportScript}`;
-    const flags = ['--rm', '--network=none', '--user=12345', '--entrypoint=zk-entrypoint', '-e', options];
+    const flags = ['--rm', '--network=none', '--user=12345', '--entrypoint=/bin/bash', '-e', options];
+    // Run the launcher's shell line as PID 1, but let it keep NODE_OPTIONS.
+    const launcher = [
+      '-c',
+      'eval "$(sed -n "2s/unset NODE_OPTIONS/unset/p" "$0")"',
+      '/usr/local/bin/zk-entrypoint',
+    ];
     // An invalid setting makes the container exit instead of starting a standalone server.
-    const result = await tryEngine('run', ...flags, '-e', 'ZK_REPLICAS=many', image, 'start');
+    const result = await tryEngine('run', ...flags, '-e', 'ZK_REPLICAS=many', image, ...launcher, 'start');
     expect(result).toMatchObject({ exitCode: 78, stdout: 'node\n0' });
   },
 );

@@ -59,10 +59,12 @@ describe('zk-entrypoint built as a single executable file', () => {
     });
   });
 
-  it('the executable ignores NODE_OPTIONS', async () => {
-    const invalidOptions = { NODE_OPTIONS: '--require /none' };
+  it.each<Record<string, string>>([
+    { NODE_OPTIONS: '--require /none' },
+    { NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'proxy:no port' },
+  ])('the executable ignores invalid variables for Node.js (variables: %j)', async (invalidOptions) => {
     expect((await runBinary(['--version'], invalidOptions)).exitCode).toBe(0);
-    // Negative control: the same NODE_OPTIONS make the regular Node.js launcher fail.
+    // Negative control: the same variables make a plain Node.js fail.
     expect((await runEntrypoint(['--version'], invalidOptions)).exitCode).not.toBe(0);
   });
 

@@ -1,5 +1,6 @@
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runImageScript } from '../../support/run-program.ts';
+import { createTempDirectory, runImageScript, writeShellScript } from '../../support/run-program.ts';
 import { startContainer } from '../../support/supervised-process.ts';
 import {
   findClosedPort,
@@ -14,8 +15,12 @@ type Variables = Readonly<Record<string, string>>;
 const PROBES = ['zkOk.sh', 'zk-live', 'zk-ready', 'zookeeper-ready'] as const;
 
 /** Runs a probe script. Only zookeeper-ready takes the client port as an argument. */
-const runProbe = (name: (typeof PROBES)[number], variables: Variables) =>
-  runImageScript(name === 'zookeeper-ready' ? [name, variables['ZK_CLIENT_PORT'] ?? ''] : [name], variables);
+const runProbe = (name: (typeof PROBES)[number], variables: Variables, pathPrefix?: string) =>
+  runImageScript(
+    name === 'zookeeper-ready' ? [name, variables['ZK_CLIENT_PORT'] ?? ''] : [name],
+    variables,
+    pathPrefix,
+  );
 
 /** Runs all four probes, and returns their exit codes in the order of PROBES. */
 const runAllProbes = async (variables: Variables) =>
@@ -31,8 +36,9 @@ describe.each(PROBES)('the probe script %s', (name) => {
   it("the script prints the supervisor's health response on one line, without starting Node", async () => {
     await using healthy = await startHealthEndpoint(200, 'ok\n');
     await using unhealthy = await startHealthEndpoint(503, 'jvm: it has ended\nruok: not asked\n');
+    const brokenNode = writeShellScript(join(createTempDirectory(), 'node'), 'exit 9');
     const probeServer = ({ port }: TestServer) =>
-      runProbe(name, { ZK_HEALTH_PORT: `${port}`, ZK_CLIENT_PORT: '2181', NODE_OPTIONS: '--no-such-flag' });
+      runProbe(name, { ZK_HEALTH_PORT: `${port}`, ZK_CLIENT_PORT: '2181' }, dirname(brokenNode));
     expect(await probeServer(healthy)).toEqual({ exitCode: 0, stdout: 'ok', stderr: '' });
     const stderr = 'jvm: it has ended; ruok: not asked';
     expect(await probeServer(unhealthy)).toEqual({ exitCode: 1, stdout: '', stderr });

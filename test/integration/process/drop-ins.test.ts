@@ -190,6 +190,19 @@ describe('zkCli.sh', () => {
       expect(flags.filter((flag) => serverFlags.includes(flag))).toEqual([]);
     },
   );
+
+  it.each([
+    [`-Da="b -c" -javaagent:/a.jar -Dd='"'`, `-Da="b -c" -Dd='"'`],
+    [`"-javaagent:/a b.jar=-Dc -Dd" '-De=f g' "-Dcom.sun.management.jmxremote"`, `'-De=f g'`],
+    [`-javaagent:/a.jar -Da=it's`, `-Da=it's`],
+  ])('the wrapper removes agents from a value with quotes (JAVA_TOOL_OPTIONS: %s)', async (value, kept) => {
+    expect(await runZkCli({ JAVA_TOOL_OPTIONS: value })).toContain(kept);
+  });
+
+  it('quotes have no meaning in JVMFLAGS', async () => {
+    const lines = await runZkCli({ JVMFLAGS: `-Da=it's -javaagent:/a.jar -Db=it's` });
+    expect(lines.filter((line) => /^-(D[ab]=|javaagent)/.test(line))).toEqual([`-Da=it's`, `-Db=it's`]);
+  });
 });
 
 describe('zkMetrics.sh', () => {

@@ -123,7 +123,8 @@ describe('the kubectl zk plugin', () => {
   });
 
   it('has help with examples for each command, and runs without the features of Node.js 22', async () => {
-    const { run, HOME } = install({ NODE_OPTIONS: '--require ./node20.cjs' });
+    const { run, HOME } = install();
+    writeShellScript(join(HOME, 'node'), `exec '${process.execPath}' --require ./node20.cjs "$@"`);
     writeFileSync(
       join(HOME, 'node20.cjs'),
       'delete Set.prototype.union; delete Promise.withResolvers; delete Object.groupBy;',

@@ -69,6 +69,19 @@ export function getSourceVariable({ source }: JvmArgument): string {
 }
 
 /**
+ * Returns the variables that load the agent which an error message names. If it names none, returns all variables that
+ * load an agent.
+ */
+export function listAgentVariables(jvmArguments: readonly JvmArgument[], message: string): string[] {
+  const agents = jvmArguments.flatMap(({ argument, source }) => {
+    const [, name] = /^-(?:javaagent|agentpath|agentlib):([^=]+)/.exec(argument) ?? [];
+    return name === undefined ? [] : [{ name, source }];
+  });
+  const namedAgents = agents.filter(({ name }) => message.includes(name));
+  return [...new Set((namedAgents.length > 0 ? namedAgents : agents).map(({ source }) => source))];
+}
+
+/**
  * Formats a JVM argument for a message, with secrets masked. If the whole argument would be masked, the result is its
  * position instead, such as `argument 3`.
  */

@@ -23,7 +23,7 @@ const NON_SERVER_OPTION =
 const CLASS_PATH_OPTION = /^(?:--class-path|-Djava\.class\.path)=(.*)$/;
 
 /** The environment variables that Java reads by itself. Unlike JVMFLAGS, they support quoted values with spaces. */
-const VARIABLES_READ_BY_JAVA = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'];
+export const VARIABLES_READ_BY_JAVA = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'];
 
 /**
  * Reports JVM arguments that prevent `java` from starting ZooKeeper.

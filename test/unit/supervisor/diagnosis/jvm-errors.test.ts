@@ -112,6 +112,11 @@ Caused by: java.lang.IllegalArgumentException: no such file: a.yaml
     'java.lang.IllegalArgumentException: no such file: a.yaml',
   ],
   [
+    'skips the banner of a Java agent',
+    'Picked up JAVA_TOOL_OPTIONS: -javaagent:/a.jar\nTracer 1.0 is active\nError: Could not find or load main class a.B\n',
+    'Could not find or load main class a.B',
+  ],
+  [
     'reports a native thread that cannot be created',
     'Exception in thread "main" java.lang.OutOfMemoryError: unable to create native thread: possibly out of memory\n',
     'java.lang.OutOfMemoryError: unable to create native thread: possibly out of memory',
