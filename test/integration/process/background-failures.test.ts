@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -58,12 +58,20 @@ describe.skipIf(!hasCompiler)('a volume on which disk I/O hangs', () => {
   function createHangingVolume(prefix = '', variable = 'ZK_DATA_DIR') {
     const [volume, triggerFile] = [createTempDirectory(), join(createTempDirectory(), 'hangs')];
     const library = buildHangingVolumeLibrary(createTempDirectory());
-    const hanging = buildHangingVolumeEnv('path' in library ? library.path : '', {
+    if ('problem' in library) throw new Error(library.problem);
+    const HANGS_REPORT = createTempDirectory();
+    const hanging = buildHangingVolumeEnv(library.path, {
       volume: volume + prefix,
       triggerFile,
     });
-    const env = { [variable]: volume, ...hanging };
-    return { env, volume, hang: () => writeFileSync(triggerFile, ''), recover: () => rmSync(triggerFile) };
+    const env = { [variable]: volume, ...hanging, HANGS_REPORT };
+    return {
+      env,
+      volume,
+      hang: () => writeFileSync(triggerFile, ''),
+      recover: () => rmSync(triggerFile),
+      hasBlocked: (pid: number) => existsSync(join(HANGS_REPORT, String(pid))),
+    };
   }
 
   // In some cases, I/O hangs only on certain paths. This happens with a real failed disk, because the kernel can
@@ -77,7 +85,7 @@ describe.skipIf(!hasCompiler)('a volume on which disk I/O hangs', () => {
   ])(
     'the supervisor still answers probes, and still reports why the server stopped (signal: %s, exit code: %d, hanging paths: <data directory>%s)',
     async (signal, expectedExitCode, prefix) => {
-      const { env, hang } = createHangingVolume(prefix);
+      const { env, hang, hasBlocked } = createHangingVolume(prefix);
       const container = startContainer({ mode: 'standalone' }, env);
       const jvm = await container.waitForJvm();
       // The supervisor lists the snapshots synchronously between spawning the JVM and logging this line.
@@ -89,6 +97,7 @@ describe.skipIf(!hasCompiler)('a volume on which disk I/O hangs', () => {
       process.kill(signal === 'SIGTERM' ? container.pid : jvm, signal);
       const { exitCode, reason } = await container.waitForExit();
       expect([exitCode, reason]).toEqual([expectedExitCode, expect.stringContaining(signal)]);
+      expect(hasBlocked(container.pid)).toBe(true);
     },
   );
 

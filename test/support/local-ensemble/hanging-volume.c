@@ -1,5 +1,6 @@
 // Simulates a hung volume in Node and the JVM through LD_PRELOAD. While the file named by HANGS exists, calls that
-// access a path below HANGS_BELOW block.
+// access a path below HANGS_BELOW block. If HANGS_REPORT names a directory, a process that blocks creates an entry
+// there, named after its pid.
 #define _GNU_SOURCE
 #include <dirent.h>
 #include <dlfcn.h>
@@ -8,13 +9,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/statfs.h>
 #include <unistd.h>
+
+static void report_blocked(void) {
+  const char *directory = getenv("HANGS_REPORT");
+  char path[4096];
+  if (!directory) return;
+  snprintf(path, sizeof path, "%s/%d", directory, getpid());
+  mkdir(path, 0700);
+}
 
 static void block_while_hung(const char *path) {
   const char *below = getenv("HANGS_BELOW"), *trigger = getenv("HANGS");
   if (path && below && trigger && !strncmp(path, below, strlen(below)))
-    while (!access(trigger, F_OK)) usleep(50000);
+    while (!access(trigger, F_OK)) {
+      report_blocked();
+      usleep(50000);
+    }
 }
 
 #define NEXT(name) __typeof__(&name) next = (__typeof__(&name))dlsym(RTLD_NEXT, #name)

@@ -7,10 +7,11 @@ export function buildHangingVolumeLibrary(
 ): { readonly path: string } | { readonly problem: string } {
   const path = join(outputDirectory, 'hangs.so');
   const sourcePath = join(import.meta.dirname, 'hanging-volume.c');
-  const { status } = spawnSync('cc', ['-shared', '-fPIC', '-o', path, sourcePath, '-ldl'], {
-    stdio: 'ignore',
+  const { status, stderr } = spawnSync('cc', ['-shared', '-fPIC', '-o', path, sourcePath, '-ldl'], {
+    encoding: 'utf8',
   });
-  return status === 0 ? { path } : { problem: 'there is no C compiler' };
+  if (status === 0) return { path };
+  return { problem: status === null ? 'there is no C compiler' : `cc failed: ${stderr}` };
 }
 
 /**
