@@ -23,3 +23,16 @@ it.each([
   const matches = [...readRepoFile(path).matchAll(new RegExp(pattern, `${pattern.flags}g`))];
   expect(new Set(matches.map(([, version]) => version))).toEqual(new Set([defaultVersion]));
 });
+
+const [, pinnedVersion] = /^pinned_version=(\S+)/m.exec(readRepoFile('scripts/lib/common.sh')) ?? [];
+const ANY_PATCH_RELEASE = new RegExp(`(?<![\\d.])(${defaultVersion?.replace('.', '\\.')}\\.\\d+)`, 'g');
+
+it.each([
+  ['README.md', ANY_PATCH_RELEASE],
+  ['docs/install.md', ANY_PATCH_RELEASE],
+  // This page also names older releases, and those on which results were measured.
+  ['docs/design/testing.md', /use one version, (\d+\.\d+\.\d+)/g],
+])('%s names the pinned ZooKeeper version', (path, pattern) => {
+  const versions = [...readRepoFile(path).matchAll(pattern)].map(([, version]) => version);
+  expect(new Set(versions)).toEqual(new Set([pinnedVersion]));
+});

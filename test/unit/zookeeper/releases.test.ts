@@ -35,11 +35,18 @@ const includesVersion = (list: readonly string[], version: string) =>
   list.includes(version) || list.includes(version.replace(/\.\d+$/, ''));
 
 /** Maps each file that must be updated for a new ZooKeeper version to a function that checks whether it was updated. */
-const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
+type VersionChecks = Readonly<Record<string, (version: string) => boolean>>;
+
+/** The tables that are reviewed up to the newest version. */
+const REVIEW_CHECKS: VersionChecks = {
   'src/zookeeper/config-key-table.ts': (version) => KEYS_REVIEWED_UP_TO === version,
   'src/zookeeper/features.ts': (version) => FEATURES_REVIEWED_UP_TO === version,
   'src/zookeeper/exit-codes.ts': (version) => EXIT_CODES_REVIEWED_UP_TO === version,
   'src/zookeeper/four-letter/mntr-names.ts': (version) => MNTR_REVIEWED_UP_TO === version,
+};
+
+/** What is recorded for both the newest and the default version. */
+const RECORD_CHECKS: VersionChecks = {
   'scripts/zookeeper-keys.ts': (version) =>
     [...readRecordedKeys().values()].some((list) => list.includes(version)),
   'test/fixtures/four-letter': (version) =>
@@ -50,12 +57,18 @@ const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
     ),
 };
 
-const findOutdatedFiles = (version: string) =>
-  Object.keys(VERSION_CHECKS).filter((path) => !VERSION_CHECKS[path]?.(version));
+const VERSION_CHECKS = { ...REVIEW_CHECKS, ...RECORD_CHECKS };
+
+const findOutdatedFiles = (version: string, checks = VERSION_CHECKS) =>
+  Object.keys(checks).filter((path) => !checks[path]?.(version));
 
 it('every file with version-specific ZooKeeper details has been updated for the newest tested ZooKeeper version', () => {
   expect(kinds.length).toBeGreaterThan(10);
   expect(findOutdatedFiles(formatZooKeeperVersion(NEWEST_TESTED_VERSION))).toEqual([]);
+});
+
+it('the keys and responses of the default ZooKeeper version are recorded', () => {
+  expect(findOutdatedFiles(formatZooKeeperVersion(DEFAULT_VERSION), RECORD_CHECKS)).toEqual([]);
 });
 
 it('the scripts and the image have the default ZooKeeper version', () => {
