@@ -15,18 +15,20 @@ RUN if ! [ -x /stage/node ] || ! [ -e /dist/start.cjs ]; then \
       echo 'The staged files are missing. Run scripts/build-image, which builds zk-entrypoint, fetches ZooKeeper and then builds this image.' >&2; exit 1; \
     fi
 
-# Builds a Java runtime with only the modules that the ZooKeeper server and CLI use, including JMX, TLS and Java agents.
+# Builds a Java runtime with only the modules that the ZooKeeper server and CLI use, including JMX, TLS and Java agents,
+# and the flight recorder, which profilers need.
 FROM ${BASE} AS java
 ARG JAVA=21
 ARG APT_OPTIONS=
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get ${APT_OPTIONS} -q update \
  && apt-get -q install -y --no-install-recommends openjdk-${JAVA}-jdk-headless binutils openssl
-ARG MODULES=java.base,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
+ARG MODULES=java.base,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
 # snappy-java would unpack its native library into /tmp, which fails if that is mounted noexec.
 RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-pages --compress zip-6 --output /opt/java \
       --add-options=' -Dorg.xerial.snappy.use.systemlib=true' \
  && cp /usr/lib/jvm/java-${JAVA}-openjdk-*/release /opt/java/release.full \
+ && dpkg-query --status openjdk-${JAVA}-jre-headless >/java.status \
  && /opt/java/bin/java -XX:SharedArchiveFile=/opt/java/lib/server/classes.jsa -Xshare:dump >/dev/null
 # A temporary certificate for the build-time ZooKeeper run in image/archive.sh. It is not part of the final image.
 COPY image/certificates.sh /tmp/certificates.sh
@@ -48,6 +50,7 @@ RUN apt-get ${APT_OPTIONS} -q update \
  && rm -rf /var/lib/apt/lists/* /var/cache/* /var/log/* /usr/share/info /usr/share/man /usr/share/locale \
       /usr/share/bash-completion /usr/share/lintian /usr/lib/*/gconv /usr/share/i18n \
  && find /usr/share/doc -type f ! -name copyright -delete \
+ && find / -xdev -perm /6000 -exec chmod ug-s {} + \
  && groupadd --gid 1000 zookeeper \
  && useradd --uid 1000 --gid 1000 --groups 0 --no-create-home --home-dir /var/lib/zookeeper --shell /bin/bash zookeeper
 
@@ -62,6 +65,7 @@ COPY image/libexec /opt/zookeeper/libexec.drop-in
 COPY image/finish.sh image/archive.sh /tmp/
 COPY --from=java /certificates /tmp/certificates
 COPY scripts/generate/sbom.ts package-lock.json /tmp/sbom/
+COPY --from=java /java.status /tmp/sbom/
 COPY scripts/lib/zip.mjs /tmp/lib/
 COPY --from=stage /dist/metafile-cjs.json /tmp/sbom/
 COPY --from=stage /stage/licenses /usr/share/doc/zk-entrypoint

@@ -24,6 +24,9 @@ done
 cp -P "$home"/bin.drop-in/* "$home/bin/"
 cp "$home"/libexec.drop-in/* "$home/libexec/"
 rm -rf "$home"/*.drop-in
+for tool in /opt/java/bin/*; do
+  if [ "${tool##*/}" != java ]; then ln -s jdk-tool.sh "$home/bin/${tool##*/}"; fi
+done
 chmod 0755 "$home"/bin/* "$home"/libexec/*.sh
 
 # A shell that runs as PID 1 does not forward signals. Use bash as /bin/sh, because it execs the last command of

@@ -120,9 +120,10 @@ jobs:
         with:
           init-shell: none # The backup image gets kubectl and rclone from conda-forge.
       - run: scripts/build-image --engine docker --target backup --tag "$IMAGE:$VERSION-backup-$ARCH"
-      - name: Save the images and the SBOM
+      - name: Save the images and their SBOMs
         run: |
           docker run --rm "$IMAGE:$VERSION-$ARCH" cat /usr/share/sbom/zk-entrypoint.cdx.json >"sbom-$ARCH.cdx.json"
+          docker run --rm "$IMAGE:$VERSION-backup-$ARCH" cat /usr/share/sbom/zk-entrypoint.cdx.json >"sbom-backup-$ARCH.cdx.json"
           docker save --output "images-$ARCH.tar" "$IMAGE:$VERSION"{,-plain,-root,-backup}"-$ARCH"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -221,8 +222,8 @@ jobs:
             docker buildx imagetools create --tag "$name" "$name-amd64" "$name-arm64"
             cosign sign --yes --recursive "$IMAGE@$(digest_of "$name")"
           done
-          for arch in amd64 arm64; do
-            cosign attest --yes --type cyclonedx --predicate "sbom-$arch.cdx.json" "$IMAGE@$(digest_of "$IMAGE:$VERSION-$arch")"
+          for suffix in {,backup-}{amd64,arm64}; do
+            cosign attest --yes --type cyclonedx --predicate "sbom-$suffix.cdx.json" "$IMAGE@$(digest_of "$IMAGE:$VERSION-$suffix")"
           done
       - name: Push and sign the chart
         run: |

@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { readZipFiles } from '../lib/zip.mjs';
 
@@ -11,18 +12,31 @@ interface Component {
   readonly version: string;
   /** The package URL, which identifies the package to vulnerability scanners. */
   readonly purl?: string;
+  /** The identifier in the National Vulnerability Database, for software that no package registry covers. */
+  readonly cpe?: string;
+  readonly properties?: readonly { readonly name: string; readonly value: string }[];
   readonly hashes?: readonly { readonly alg: 'SHA-256'; readonly content: string }[];
 }
 
-/** Lists the installed packages in dpkg's status file. */
+/**
+ * Lists the installed packages in dpkg's status file. Debian's advisories name source packages, such as glibc for libc6.
+ * Trivy reads them from its own properties, and Grype from the `upstream` qualifier.
+ */
 export function listDebianPackages(dpkgStatus: string, distribution: string): Component[] {
   return dpkgStatus.split('\n\n').flatMap((paragraph) => {
     const readField = (name: string) => new RegExp(`^${name}: (.*)$`, 'm').exec(paragraph)?.[1];
     const [name, version, arch] = [readField('Package'), readField('Version'), readField('Architecture')];
     if (name === undefined || version === undefined || readField('Status') !== 'install ok installed')
       return [];
-    const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${arch}&distro=${distribution}`;
-    return [{ type: 'library', name, version, purl }];
+    const [, source = name, sourceVersion = version] =
+      /^(\S+)(?: \((.+)\))?$/.exec(readField('Source') ?? '') ?? [];
+    const upstream = encodeURIComponent(`${source}@${sourceVersion}`);
+    const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${arch}&distro=${distribution}&upstream=${upstream}`;
+    const properties = [
+      { name: 'aquasecurity:trivy:SrcName', value: source },
+      { name: 'aquasecurity:trivy:SrcVersion', value: sourceVersion },
+    ];
+    return [{ type: 'library', name, version, purl, properties }];
   });
 }
 
@@ -106,38 +120,95 @@ function readField(text: string, name: string): string {
   return new RegExp(`^${name}="?([^"\n]*)"?$`, 'm').exec(text)?.[1] ?? 'unknown';
 }
 
-/** Builds the SBOM of the image in which this script runs. */
-function buildSbom(): unknown {
-  const readText = (path: string) => readFileSync(path, 'utf8');
-  const [osRelease, javaRelease] = [
-    readText('/etc/os-release'),
-    readText(join(process.env['JAVA_HOME'] ?? '', 'release')),
-  ];
-  const debianCodename = readField(osRelease, 'VERSION_CODENAME');
-  const packageJson = JSON.parse(readText('/usr/local/lib/zk-entrypoint/package.json'));
-  const metafilePath = join(import.meta.dirname, 'metafile-cjs.json');
-  const lockfilePath = join(import.meta.dirname, 'package-lock.json');
-  const describeApplication = (name: string, version: string): Component => ({
-    type: 'application',
+/**
+ * Lists the Go version and the modules that a program was built with (`go version -m`). The main module needs `version`,
+ * because a build from a source archive does not record it.
+ */
+export function listGoModules(program: Buffer, version: string): Component[] {
+  const text = program.toString('latin1');
+  const [, goVersion] = /\xff Go buildinf:.{19}go(\d+(?:\.\d+)+)/s.exec(text) ?? [];
+  const [, mainModule] = /^mod\t(\S+)\t/m.exec(text) ?? [];
+  if (goVersion === undefined || mainModule === undefined)
+    throw new Error('the program has no Go build information');
+  // A line that starts with => replaces the module before it. A local replacement belongs to the main module.
+  const dependencies = [...text.matchAll(/^(?:dep|=>)\t(\S+)\t(v\S+)(?:\t.*)?\n(?!=>)/gm)];
+  const modules = new Map([
+    [mainModule, version],
+    ['stdlib', `v${goVersion}`],
+    ...dependencies.map(([, name = '', version = '']) => [name, version] as const),
+  ]);
+  return [...modules].map(([name, version]) => ({
+    type: name === mainModule ? 'application' : 'library',
     name,
     version,
+    purl: `pkg:golang/${name}@${encodeURIComponent(version)}`,
+  }));
+}
+
+const readText = (path: string) => readFileSync(path, 'utf8');
+const readOsRelease = () => readText('/etc/os-release');
+const readDebianPackages = (path: string) =>
+  listDebianPackages(readText(path), readField(readOsRelease(), 'VERSION_CODENAME'));
+
+function listServerComponents(): Component[] {
+  const { node } = process.versions;
+  const readJson = (name: string) => JSON.parse(readText(join(import.meta.dirname, name)));
+  return [
+    // The Java runtime is a subset of Debian's package, which is not installed in the image.
+    ...readDebianPackages(join(import.meta.dirname, 'java.status')),
+    // This is the official build. Trivy has advisories for Node.js only in Bitnami's database, which uses the same versions.
+    {
+      type: 'application',
+      name: 'node',
+      version: node,
+      purl: `pkg:bitnami/node@${node}`,
+      cpe: `cpe:2.3:a:nodejs:node.js:${node}:*:*:*:*:*:*:*`,
+    },
+    ...listBundledPackages(readJson('metafile-cjs.json'), readJson('package-lock.json')),
+    ...describeJars(join(process.env['ZK_HOME'] ?? '', 'lib')),
+  ];
+}
+
+/** Lists kubectl and rclone, unless the image has Debian's packages of them. */
+function listBackupComponents(): Component[] {
+  const versionArguments = { kubectl: ['version', '--client'], rclone: ['version'] };
+  return Object.entries(versionArguments).flatMap(([name, args]) => {
+    const path = `/usr/local/bin/${name}`;
+    if (!existsSync(path)) return [];
+    const [version = 'unknown'] = /v\d+\.\d+\.\d+/.exec(execFileSync(path, args, { encoding: 'utf8' })) ?? [];
+    return listGoModules(readFileSync(path), version);
   });
+}
+
+/** Builds the SBOM of the image in which this script runs. */
+function buildSbom(name: string, version: string, components: readonly Component[]): unknown {
+  const allComponents: Component[] = [
+    { type: 'operating-system', name: 'debian', version: readField(readOsRelease(), 'VERSION_ID') },
+    ...components,
+    ...readDebianPackages('/var/lib/dpkg/status'),
+  ];
   return {
     bomFormat: 'CycloneDX',
     specVersion: '1.6',
     version: 1,
-    metadata: { component: describeApplication('zk-entrypoint', packageJson.version) },
+    metadata: { component: { type: 'application', name, version } },
+    // CycloneDX forbids duplicates, and kubectl and rclone share modules.
     components: [
-      { type: 'operating-system', name: 'debian', version: readField(osRelease, 'VERSION_ID') },
-      describeApplication('openjdk', readField(javaRelease, 'JAVA_VERSION')),
-      describeApplication('node', process.versions.node),
-      ...listBundledPackages(JSON.parse(readText(metafilePath)), JSON.parse(readText(lockfilePath))),
-      ...describeJars(join(process.env['ZK_HOME'] ?? '', 'lib')),
-      ...listDebianPackages(readText('/var/lib/dpkg/status'), debianCodename),
+      ...new Map(allComponents.map((component) => [JSON.stringify(component), component])).values(),
     ],
   };
 }
 
+// Usage: sbom.ts [--backup VERSION]
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === import.meta.filename) {
-  process.stdout.write(`${JSON.stringify(buildSbom(), null, 2)}\n`);
+  const [flag, version = ''] = process.argv.slice(2);
+  const sbom =
+    flag === '--backup'
+      ? buildSbom('zk-entrypoint-backup', version, listBackupComponents())
+      : buildSbom(
+          'zk-entrypoint',
+          JSON.parse(readText('/usr/local/lib/zk-entrypoint/package.json')).version,
+          listServerComponents(),
+        );
+  process.stdout.write(`${JSON.stringify(sbom, null, 2)}\n`);
 }

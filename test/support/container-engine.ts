@@ -35,6 +35,11 @@ export async function runEngine(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
+/** Lists the setuid and setgid files of an image, one per line. */
+export function listSetuidFiles(name: string): Promise<string> {
+  return runEngine('run', '--rm', '--network=none', '--user=0', name, 'find', '/', '-xdev', '-perm', '/6000');
+}
+
 /**
  * Retries `check` until it stops throwing. The timeout allows for a busy machine. Each attempt starts an engine
  * process, which is expensive, so there are only two attempts per second.

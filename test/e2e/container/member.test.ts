@@ -3,6 +3,7 @@ import {
   canRunContainers,
   eventually,
   image,
+  listSetuidFiles,
   runEngine,
   tryEngine,
   useContainerNetwork,
@@ -137,6 +138,37 @@ describe.skipIf(!canRunContainers)(
     });
   },
 );
+
+describe.skipIf(!canRunContainers)('a container into which a platform injects agents', () => {
+  const network = useContainerNetwork('agents');
+
+  it('the server loads the Java agent and makes a flight recording, and the tools still work', async () => {
+    // Like many agents, this one needs a port, so a second JVM that loads it fails.
+    const agent = ['port=9010', 'host=127.0.0.1', 'authenticate=false', 'ssl=false']
+      .map((property) => `-Dcom.sun.management.jmxremote.${property}`)
+      .join(' ');
+    const JAVA_TOOL_OPTIONS = `${agent} -XX:StartFlightRecording=name=test -Dservice="my service"`;
+    const variables = { JAVA_TOOL_OPTIONS, NODE_OPTIONS: '--require /missing.js' };
+    const pod = await startPod(network(), { ordinal: 0, variables });
+    await waitForServingPod(pod);
+    const run = async (command: string) => {
+      const { exitCode, stdout, stderr } = await pod.exec('bash', '-c', command);
+      expect(exitCode, stdout + stderr).toBe(0);
+      return stdout;
+    };
+    expect(await run('jcmd QuorumPeerMain ManagementAgent.status')).toMatch(
+      /^\d+:\nAgent: enabled.*port = 9010/s,
+    );
+    await run('jcmd QuorumPeerMain JFR.dump name=test filename=/tmp/test.jfr');
+    expect(await run('jfr summary /tmp/test.jfr')).toMatch(/^\s*Version: .*jdk\.JVMInformation +[1-9]/s);
+    expect(await run('zkCli.sh ls /')).toContain('[zookeeper]');
+    await run('zk-entrypoint backup --to - >/tmp/zk.tar && zk-entrypoint backup --verify /tmp/zk.tar');
+  });
+});
+
+it.skipIf(!canRunContainers)('no file in the image is setuid or setgid', async () => {
+  expect(await listSetuidFiles(image)).toBe('');
+});
 
 describe.skipIf(!canRunContainers)('a container with a restricted security context', () => {
   const network = useContainerNetwork('one');

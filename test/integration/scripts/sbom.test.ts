@@ -1,13 +1,30 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { describeJar, listBundledPackages, listDebianPackages } from '../../../scripts/generate/sbom.ts';
+import {
+  describeJar,
+  listBundledPackages,
+  listDebianPackages,
+  listGoModules,
+} from '../../../scripts/generate/sbom.ts';
 import { getTestZooKeeperHome } from '../../support/real-members.ts';
 
 const STATUS = `Package: bash
 Status: install ok installed
 Architecture: amd64
 Version: 5.2.37-2+b5
+
+Package: libc6
+Status: install ok installed
+Architecture: amd64
+Source: glibc
+Version: 2.41-12
+
+Package: bsdutils
+Status: install ok installed
+Architecture: amd64
+Source: util-linux (2.41-5)
+Version: 1:2.41-5
 
 Package: gone
 Status: deinstall ok config-files
@@ -16,15 +33,34 @@ Version: 1
 
 `;
 
-it('the SBOM lists installed Debian packages and omits removed ones', () => {
-  expect(listDebianPackages(STATUS, 'trixie')).toEqual([
-    {
-      type: 'library',
-      name: 'bash',
-      version: '5.2.37-2+b5',
-      purl: 'pkg:deb/debian/bash@5.2.37-2%2Bb5?arch=amd64&distro=trixie',
-    },
+it('the SBOM lists installed Debian packages with their source packages, and omits removed ones', () => {
+  const components = listDebianPackages(STATUS, 'trixie');
+  expect(components.map(({ purl }) => purl)).toEqual([
+    'pkg:deb/debian/bash@5.2.37-2%2Bb5?arch=amd64&distro=trixie&upstream=bash%405.2.37-2%2Bb5',
+    'pkg:deb/debian/libc6@2.41-12?arch=amd64&distro=trixie&upstream=glibc%402.41-12',
+    'pkg:deb/debian/bsdutils@1%3A2.41-5?arch=amd64&distro=trixie&upstream=util-linux%402.41-5',
   ]);
+  expect(components.at(-1)?.properties?.map(({ value }) => value)).toEqual(['util-linux', '2.41-5']);
+});
+
+it('the SBOM lists a Go program with its Go version and modules, after replacements', () => {
+  const lines = [
+    `\xff Go buildinf:${'\0'.repeat(18)}\x08go1.25.5`,
+    'mod\ta.org/main\t(devel)\t',
+    'dep\ta.org/plain\tv1.0.0+incompatible\th1:x=',
+    'dep\ta.org/old\tv1.0.0',
+    '=>\ta.org/new\tv2.0.0\th1:x=',
+    'dep\ta.org/local\tv0.0.0',
+    '=>\t./local\t(devel)\t',
+    '',
+  ];
+  expect(listGoModules(Buffer.from(lines.join('\n'), 'latin1'), 'v3.0.0').map(({ purl }) => purl)).toEqual([
+    'pkg:golang/a.org/main@v3.0.0',
+    'pkg:golang/stdlib@v1.25.5',
+    'pkg:golang/a.org/plain@v1.0.0%2Bincompatible',
+    'pkg:golang/a.org/new@v2.0.0',
+  ]);
+  expect(() => listGoModules(Buffer.from('#!/bin/sh'), 'v1')).toThrow('no Go build information');
 });
 
 it('the SBOM lists each bundled npm package once, with the version from the lockfile', () => {
