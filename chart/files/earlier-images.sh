@@ -3,7 +3,7 @@
 zk-entrypoint help controller >/dev/null 2>&1 && exec "$@"
 
 read_stateful_set() {
-  node -e '
+  NODE_OPTIONS='' node -e '
     const read = (file) => fs.readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/" + file, "utf8");
     const path = "/apis/apps/v1/namespaces/" + read("namespace") + "/statefulsets?fieldSelector=metadata.name=" + process.argv[1];
     const options = { host: "kubernetes.default.svc", path, ca: read("ca.crt"), headers: { authorization: "Bearer " + read("token") } };

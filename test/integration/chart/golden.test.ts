@@ -65,7 +65,7 @@ describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
       };
       const [text, file] =
         name === 'default'
-          ? [await renderChartTemplates(values), 'objects.yaml']
+          ? [(await renderChartTemplates(values)).replaceAll(/\n+(?=\n---\n|\n$)/g, ''), 'objects.yaml']
           : [describeChanges(await renderObjects(before), await renderObjects(values)), 'changes.txt'];
       await expect(text).toMatchFileSnapshot(join(directory, file));
     });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/manifest/objects/objects.ts';
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
-import { CHART_PATH, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
+import { CHART_PATH, fetchToolOrSkip, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
@@ -169,8 +169,16 @@ describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the r
   });
 });
 
-async function render(values: Values, chartPath: string, extraArgs: readonly string[] = []) {
-  const { exitCode, stdout, stderr } = await tryRenderChart(values, { chartPath, extraArgs });
+/** Only before Helm 4.2 does an upgrade list the kept ConfigMaps. */
+const HELM_3_PATH = fetchToolOrSkip('helm3');
+
+async function render(
+  values: Values,
+  chartPath: string,
+  extraArgs: readonly string[] = [],
+  helmPath = HELM_PATH,
+) {
+  const { exitCode, stdout, stderr } = await tryRenderChart(values, { chartPath, extraArgs, helmPath });
   expect(exitCode, stderr).toBe(0);
   return extractObjects(parseYamlDocuments(stdout));
 }
@@ -243,7 +251,7 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
       stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy'),
     );
     expect(kept).toHaveLength(2);
-    const later = await render({}, CHART_PATH, [...(await useApiServer(kept)), '--is-upgrade']);
+    const later = await render({}, CHART_PATH, [...(await useApiServer(kept)), '--is-upgrade'], HELM_3_PATH);
     expect(later).toEqual(expect.arrayContaining(kept));
   });
 
@@ -253,7 +261,7 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
     const before = await render(values, CHART_PATH);
     const otherRelease = await render({ ...values, fullnameOverride: 'zoo-zookeeper-b' }, CHART_PATH);
     const flags = [...(await useApiServer([...before, ...otherRelease])), '--is-upgrade'];
-    const after = await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags);
+    const after = await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags, HELM_3_PATH);
     expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
     expect(listNames(after)).toHaveLength(before.length + 1);
     const hashed = after.filter(({ name }) => /-config-/.test(name));
