@@ -35,7 +35,7 @@ export const SECURITY_ROLLOUTS = {
     steps: SASL_STEPS as readonly string[],
     variable: 'ZK_QUORUM_LOGIN',
     code: 'ZK-LOGIN-003',
-    page: 'docs/security.md#enable-sasl-on-a-running-ensemble',
+    page: 'docs/authentication.md#enable-sasl-on-a-running-ensemble',
   },
 } as const;
 /** The security feature that is being rolled out: quorum TLS or quorum SASL authentication. */

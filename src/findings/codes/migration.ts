@@ -49,7 +49,7 @@ export const migrationCodes = {
     title: "A password set through another image's variable is weak",
     cause:
       'A password is short or easy to guess. It is set in a variable of the ZooKeeper image that you are migrating from. zk-entrypoint accepts the password so that existing clients and members can still authenticate. The same password in a `ZK_*` variable would be rejected.',
-    fix: 'After the migration, replace the weak password with a random password, for example from `openssl rand -base64 24`. docs/security.md describes how to rotate passwords.',
+    fix: 'After the migration, replace the weak password with a random password, for example from `openssl rand -base64 24`. docs/authentication.md describes how to rotate passwords.',
   },
   'ZK-DIALECT-013': {
     severity: 'error',

@@ -31,7 +31,7 @@ export const securityCodes = {
     title: 'The authentication settings are inconsistent',
     cause:
       'The SASL settings conflict with each other, with `ZK_EXTRA_CONFIG` or with the JVM flags. For example, `ZK_QUORUM_LOGIN=require` is set without a user or keytab, or `ZK_QUORUM_PASSWORD` is weak. Another example is Kerberos authentication between members together with `ZK_MEMBERSHIP=dynamic`.',
-    fix: 'Change the setting that the message names. docs/security.md describes the supported combinations.',
+    fix: 'Change the setting that the message names. docs/authentication.md describes the supported combinations.',
   },
   'ZK-LOGIN-003': {
     severity: 'error',
@@ -74,7 +74,7 @@ export const securityCodes = {
     title: "The other members reject this member's SASL credentials",
     cause:
       'This member cannot join a quorum, because the other members reject its SASL password or Kerberos identity. Usually the password was changed in the Secret, and this member has restarted with the new password while the others still use the previous one.',
-    fix: "If the password was changed, put the previous one back in the Secret, and restart this member. To change the password safely, follow the steps in docs/security.md#rotate-a-password. If the members use Kerberos, check this member's principal and keytab.",
+    fix: "If the password was changed, put the previous one back in the Secret, and restart this member. To change the password safely, follow the steps in docs/authentication.md#rotate-a-password. If the members use Kerberos, check this member's principal and keytab.",
   },
   'ZK-LOGIN-009': {
     severity: 'warning',
@@ -82,7 +82,7 @@ export const securityCodes = {
     title: 'A password file has changed while the server runs',
     cause:
       'A file with SASL passwords has changed, but ZooKeeper reads passwords only at startup, so the server still uses the previous ones. This is a risk if the file is `ZK_QUORUM_PASSWORD_FILE`, which holds the password with which this member logs in to the others. After a restart, this member would send the new password, and members that know only the previous one would reject it.',
-    fix: 'If `ZK_QUORUM_PASSWORD_FILE` has changed, and you are not following the steps in docs/security.md#rotate-a-password, put the previous password back before any member restarts. In all other cases, restart the members one at a time to apply the change.',
+    fix: 'If `ZK_QUORUM_PASSWORD_FILE` has changed, and you are not following the steps in docs/authentication.md#rotate-a-password, put the previous password back before any member restarts. In all other cases, restart the members one at a time to apply the change.',
   },
   'ZK-LOGIN-010': {
     severity: 'error',

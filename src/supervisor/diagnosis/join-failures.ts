@@ -72,7 +72,7 @@ export function describeJoinFailures(
         subject: 'quorum authentication',
         problem: `this member's SASL password or Kerberos identity is rejected by ${hosts}`,
         remedy:
-          'if the password was changed, put the previous one back and restart this member, and then rotate it as docs/security.md describes',
+          'if the password was changed, put the previous one back and restart this member, and then rotate it as docs/authentication.md describes',
       }),
     ),
     ...describeRejection('ownCertificate', (hosts) =>

@@ -9,7 +9,7 @@ it('with TLS and SASL, only authenticated clients can write, and no write is los
   const namespace = await useNamespace('security');
   const tls = issueCertificate(namespace);
   await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
+  await namespace.shell(readDocumentedCommands('docs/authentication.md', 'SASL authentication'));
   const [name = '', password = ''] = (await namespace.shell('cat users')).split(':');
 
   const ensemble = await Ensemble.install(namespace, { components: ['tls-from-secret', 'auth'] });

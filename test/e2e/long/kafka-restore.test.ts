@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runToEnd } from '../../support/applications/application.ts';
 import { type Kafka, RECORDS_TOPIC, startKafka } from '../../support/applications/kafka.ts';
-import { readClientsPage } from '../../support/applications/manual.ts';
+import { readExamples } from '../../support/applications/manual.ts';
 import { takeBackup, useSite, useWriter } from '../../support/applications/scenarios.ts';
 import type { Site } from '../../support/applications/site.ts';
 import { lacksPacketFilter } from '../../support/dead-nodes.ts';
@@ -64,7 +64,7 @@ it.skipIf(lacksPacketFilter)(
     await Promise.all(kafka.brokers.map((broker) => broker.stop()));
     await restore();
     // Step 4.
-    const [raiseCounters] = readClientsPage('Restore a backup under Kafka', 'sh');
+    const [raiseCounters] = readExamples('Restore a backup under Kafka', 'sh');
     expect(await runInClientPod(site, raiseCounters)).toContain('Raised the leader epoch of 3 partitions');
     // Step 5.
     for (const { logDirectory } of kafka.brokers)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { startKafka } from '../../support/applications/kafka.ts';
-import { readClientsPage } from '../../support/applications/manual.ts';
+import { readExamples } from '../../support/applications/manual.ts';
 import { DISRUPTIONS, expectToWithstand, useSite } from '../../support/applications/scenarios.ts';
 import {
   SASL_SETTINGS,
@@ -15,7 +15,7 @@ describe.skipIf(lacksPacketFilter)(
   'Kafka keeps its sessions, records and topics while the ensemble changes and fails',
   () => {
     const javaHome = getTestJavaHome();
-    const [tlsSettings, saslSettings = ''] = readClientsPage('Kafka with TLS and SASL', 'properties');
+    const [tlsSettings, saslSettings = ''] = readExamples('Kafka with TLS and SASL', 'properties');
 
     it('in plaintext', async () => {
       const site = await useSite();

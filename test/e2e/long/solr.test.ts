@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readClientsPage } from '../../support/applications/manual.ts';
+import { readExamples } from '../../support/applications/manual.ts';
 import { DISRUPTIONS, expectToWithstand, useSite } from '../../support/applications/scenarios.ts';
 import {
   SASL_SETTINGS,
@@ -27,7 +27,7 @@ describe.skipIf(lacksPacketFilter)(
       const site = await useSite({ ...TLS_SETTINGS, ...SASL_SETTINGS });
       writeCredentials(site, 'solr', javaHome);
       await site.startMembers();
-      const [variables] = readClientsPage('Solr with TLS and SASL', 'sh');
+      const [variables] = readExamples('Solr with TLS and SASL', 'sh');
       const solr = await startSolr(site, { javaHome, variables });
       // The manual says that this version of Solr cannot query a TLS port.
       expect(await solr.nodes[0].readZooKeeperStatus()).toMatchObject({

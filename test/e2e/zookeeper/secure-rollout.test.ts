@@ -21,7 +21,7 @@ function buildStepEnv(tls: string, login: string): Readonly<Record<string, strin
 
 /** Returns the variables for each rollout in the manual's table for enabling TLS, SASL and the peer key together. */
 function readDocumentedRollouts(): Readonly<Record<string, string>>[] {
-  const manual = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/authentication.md', import.meta.url), 'utf8');
   return [...manual.matchAll(/^ +\| \d +\| `(\w+)` +\| `(\w+)` +\| `(want|need)`/gm)].map(
     ([, tls = '', login = '', peerAuth = '']) => ({
       ...buildStepEnv(tls, login),

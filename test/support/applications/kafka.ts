@@ -12,7 +12,7 @@ import {
   SMALL_JVM_FLAGS,
 } from './application.ts';
 import { startKafkaClient } from './kafka-client.ts';
-import { readClientsPage } from './manual.ts';
+import { readExamples } from './manual.ts';
 import type { Site } from './site.ts';
 
 const BROKER_IDS = [1, 2, 3];
@@ -37,7 +37,7 @@ export type Kafka = Awaited<ReturnType<typeof startKafka>>;
 
 /** Starts three brokers, and creates a topic with a replica on each of them. */
 export async function startKafka(site: Site, options: KafkaOptions) {
-  const { javaHome, zooKeeperSettings = readClientsPage('Kafka', 'properties')[0], jvmFlags = [] } = options;
+  const { javaHome, zooKeeperSettings = readExamples('Kafka', 'properties')[0], jvmFlags = [] } = options;
   const java = join(javaHome, 'bin/java');
   const jars = await fetchApplication('kafka');
   const classPath = readdirSync(jars)

@@ -7,7 +7,7 @@ import { execaSync } from 'execa';
 import type { LocalMember } from '../local-ensemble/member.ts';
 import { TestCertificateAuthority } from '../mounted-secret.ts';
 import { poll } from '../poll.ts';
-import { PASSWORD, readClientsPage } from './manual.ts';
+import { PASSWORD, readExamples } from './manual.ts';
 import { HEADLESS_DOMAIN, SERVING_TIMEOUT_MS, type Site } from './site.ts';
 
 /** As in the chart, the plaintext port stays open. */
@@ -32,7 +32,7 @@ export function writeCredentials(site: Site, application: 'kafka' | 'solr', java
     const files = {
       'ca.crt': authority.certificate,
       'client.pem': clientPem,
-      'client.jaas': readClientsPage('Connect with SASL', 'text')[0],
+      'client.jaas': readExamples('Connect with SASL', 'text', 'docs/clients.md')[0],
       ...createKeyStores(authority.directory, clientPem, javaHome),
     };
     for (const [name, content] of Object.entries(files)) site.writeEtcFile(`${application}/${name}`, content);

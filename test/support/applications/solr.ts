@@ -11,7 +11,7 @@ import {
   runToEnd,
   SMALL_JVM_FLAGS,
 } from './application.ts';
-import { readClientsPage } from './manual.ts';
+import { readExamples } from './manual.ts';
 import type { Site } from './site.ts';
 
 const DOCUMENTS_COLLECTION = 'documents';
@@ -39,7 +39,7 @@ export type Solr = Awaited<ReturnType<typeof startSolr>>;
 
 /** Creates the chroot, starts two nodes, and creates a collection with a replica on each of them. */
 export async function startSolr(site: Site, options: SolrOptions) {
-  const [plainVariables, createChroot = '', startCommand = ''] = readClientsPage('Solr', 'sh');
+  const [plainVariables, createChroot = '', startCommand = ''] = readExamples('Solr', 'sh');
   const { javaHome, variables = plainVariables } = options;
   const installation = await fetchApplication('solr');
   const nodes = [createNode(1), createNode(2)] as const;

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { listReleasesSince } from '../../support/releases.ts';
 import { listAnchors, listRelativeLinks } from './markdown.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -26,20 +27,10 @@ function isValidLink(link: string, fromFile: string): boolean {
   return listAnchors(readRepoFile(target)).has(anchor);
 }
 
-/** Returns the documentation links in the shipped files. */
-function findDocsLinks(): string[] {
-  const text = runGit(
-    'grep',
-    '-I',
-    '-h',
-    '--no-color',
-    '-F',
-    '-e',
-    '.md',
-    '--untracked',
-    '--',
-    ...SHIPPED_DIRECTORIES,
-  ).join('\n');
+/** Returns the documentation links in the shipped files of the working tree, or of the given commits. */
+function findDocsLinks(commits: readonly string[] = ['--untracked']): string[] {
+  const search = ['grep', '-I', '-h', '--no-color', '-F', '-e', '.md'];
+  const text = runGit(...search, ...commits, '--', ...SHIPPED_DIRECTORIES).join('\n');
   return [...new Set([...text.matchAll(DOCS_LINK)].map(([, link = '']) => link))];
 }
 
@@ -64,6 +55,12 @@ describe('documentation links', () => {
   it('documentation links in the source, the manifests, the chart and the alerts point to existing targets', () => {
     const links = findDocsLinks();
     expect(links).toContain('docs/runbook.md#zookeeperwithoutquorum');
+    expect(findBroken(links)).toEqual([]);
+  });
+
+  it("the pages and sections that recent releases link to still exist, because the links are in users' logs", () => {
+    const links = findDocsLinks(listReleasesSince('945e3505'));
+    expect(links).toContain('docs/security.md#rotate-a-password');
     expect(findBroken(links)).toEqual([]);
   });
 });

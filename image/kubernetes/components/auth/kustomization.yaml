@@ -2,7 +2,7 @@
 # password, and `users` has one user:password line per client. `zk-entrypoint sanity` authenticates as the first user.
 #   kubectl create secret generic zk-auth --from-file=password --from-file=users
 # Add `components: [../../components/auth]` to an overlay. Add components/tls too, because DIGEST-MD5 protects the
-# password but does not encrypt the data. On a running ensemble, follow the steps in docs/security.md.
+# password but does not encrypt the data. On a running ensemble, follow the steps in docs/authentication.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

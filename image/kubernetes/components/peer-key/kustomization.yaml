@@ -2,7 +2,7 @@
 # first:
 #   openssl rand -hex 32 >peer-key && kubectl create secret generic zk-peer-key --from-file=peer-key
 # Then add `components: [../../components/peer-key]` to an overlay. On a running ensemble, first set ZK_PEER_AUTH=want
-# in the ConfigMap, and remove it once all members have the key (docs/security.md).
+# in the ConfigMap, and remove it once all members have the key (docs/authentication.md).
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

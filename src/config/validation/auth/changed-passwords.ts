@@ -8,7 +8,7 @@ const RESTART_REMEDY = 'restart the members one at a time to apply the change';
 const REMEDIES = [
   [
     'quorumPassword',
-    'unless this is a step of the rotation in docs/security.md, put the previous password back, because the other members would reject this member after a restart',
+    'unless this is a step of the rotation in docs/authentication.md, put the previous password back, because the other members would reject this member after a restart',
   ],
   ['quorumUsers', RESTART_REMEDY],
   ['clientUsers', RESTART_REMEDY],

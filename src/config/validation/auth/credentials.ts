@@ -78,7 +78,7 @@ function* checkQuorumSasl(input: ValidationInput): Generator<Finding> {
     yield createAuthFinding(
       'ZK_QUORUM_USERS',
       `the password of ${user} differs from ZK_QUORUM_PASSWORD`,
-      'use the same password in both variables, and rotate a password by adding a new user (see docs/security.md)',
+      'use the same password in both variables, and rotate a password by adding a new user (see docs/authentication.md)',
     );
   if (!areValuesKnown(input, ...QUORUM_SASL_SETTINGS)) return;
   if (quorumLogin !== undefined && quorumLogin !== 'off' && quorumAuthMethod === undefined)

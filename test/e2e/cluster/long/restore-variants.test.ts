@@ -80,7 +80,7 @@ it('`kubectl zk restore` works on an ensemble that uses TLS, SASL and signed sta
   const namespace = await useNamespace('restore-secure');
   const tls = issueCertificate(namespace);
   await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
+  await namespace.shell(readDocumentedCommands('docs/authentication.md', 'SASL authentication'));
   await namespace.shell(
     'openssl rand -hex 32 >peer-key; kubectl create secret generic zk-peer-key --from-file=peer-key',
   );

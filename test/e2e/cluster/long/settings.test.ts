@@ -52,7 +52,7 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
   expect(await namespace.shell(showReason)).toMatch(/error ZK-CONFIG-001.*snapCount/);
 
   const upgrade = ['upgrade', 'zk', 'chart', '--reuse-values'];
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
+  await namespace.shell(readDocumentedCommands('docs/authentication.md', 'SASL authentication'));
   for (const [values, reason] of [
     ['auth.quorum.enabled=true,auth.quorum.existingSecret=zk-auth,auth.quorum.user=zk', 'ZK-LOGIN-003'],
     ['jvmFlags=-XX:+NoSuchFlag', 'NoSuchFlag'],
