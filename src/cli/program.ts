@@ -8,6 +8,7 @@ import { WriteFailure } from '../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../storage/write-errors.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { groupCommands, HELP_HEADING } from '../util/help-groups.ts';
 import { COORDINATOR_FLAGS, commandDefinitions } from './definitions.ts';
 import { drainStdin } from './drain-stdin.ts';
 
@@ -192,8 +193,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
   const program = new Command('zk-entrypoint')
     .description('Starts and supervises Apache ZooKeeper in a container, configured by ZK_* variables.')
     .version(packageJson.version)
+    .commandsGroup(HELP_HEADING)
     .helpCommand('help [command]', 'show help for a command');
-  for (const command of commands)
+  for (const command of groupCommands(commands))
     program.addCommand(command.hook('preAction', rejectEmptyFlags), {
       hidden: INTERNAL_COMMANDS.test(command.name()),
     });

@@ -8,6 +8,7 @@ import { ForbiddenError, RejectedError, type Session } from '../../operations/se
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
 import { escapeAndJoinLines } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { groupCommands, HELP_HEADING } from '../../util/help-groups.ts';
 import { VERSION } from '../commands/version.ts';
 import { complete } from '../completion.ts';
 import { createCommands, describePermissions } from '../definitions.ts';
@@ -55,6 +56,7 @@ async function runCommand(args: readonly string[], signal: AbortSignal): Promise
     .description('Operates a ZooKeeper ensemble that runs zk-entrypoint.')
     .version(VERSION)
     .enablePositionalOptions()
+    .commandsGroup(HELP_HEADING)
     .helpCommand('help [command]', 'show the flags and examples of a command')
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .hook('preAction', (_, command) => {
@@ -72,7 +74,7 @@ async function runCommand(args: readonly string[], signal: AbortSignal): Promise
       exitCode = await action(() => openSession(readTarget(current ?? program), stop));
     },
   });
-  for (const command of commands) {
+  for (const command of groupCommands(commands)) {
     addGlobalFlags(command);
     program.addCommand(command.showHelpAfterError(`(run kubectl zk ${command.name()} --help for usage)`));
   }

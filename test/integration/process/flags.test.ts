@@ -281,6 +281,20 @@ describe('the launcher, executed through its shebang line', () => {
   });
 });
 
+it('--help lists every command in a group', async () => {
+  const { stdout } = await runEntrypoint(['--help']);
+  expect(stdout.match(/^\S.*:$/gm)).toEqual([
+    'Options:',
+    'Run and configure:',
+    'Diagnose:',
+    'Maintain:',
+    'Back up and recover:',
+    'Help:',
+  ]);
+  // A command without a group would appear under the last heading.
+  expect(stdout).toMatch(/\nHelp:\n {2}help .*\s*$/);
+});
+
 it('--help does not list the internal commands, which still have their own help', async () => {
   const { stdout } = await runEntrypoint(['--help']);
   expect(stdout).toMatch(/^ {2}restore /m);

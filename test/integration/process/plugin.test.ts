@@ -129,6 +129,7 @@ describe('the kubectl zk plugin', () => {
       join(HOME, 'node20.cjs'),
       'delete Set.prototype.union; delete Promise.withResolvers; delete Object.groupBy;',
     );
+    expect((await run('kubectl-zk --help')).stdout).toMatch(/\nDiagnose:\n.*\nHelp:\n {2}help [^\n]*\s*$/s);
     expect((await run('kubectl-zk help restore')).stdout).toMatch(
       /--source.*Examples:\n {2}kubectl zk restore/s,
     );
