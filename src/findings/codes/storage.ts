@@ -101,7 +101,7 @@ export const storageCodes = {
     title: 'The volume belongs to another ensemble',
     cause:
       'The volume was last used by an ensemble with a different name or DNS domain. zk-entrypoint reads these from the state file (zk-entrypoint.json) or the dynamic configuration file on the volume. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
-    fix: "Attach the right volume. If this is the right volume, and only the ensemble's name has changed while the members keep their host names, set `ZK_CLUSTER_NAME` to the name that is recorded on the volume. To take the data to another namespace or ensemble, see docs/recovery.md#move-to-another-namespace.",
+    fix: "Attach the right volume. If this is the right volume, and only the ensemble's name has changed while the members keep their host names, set `ZK_CLUSTER_NAME` to the name that is recorded on the volume. To take the data to another namespace or ensemble, see docs/recovery.md#move-to-another-namespace. If the volume is a copy and the original ensemble still runs, do not set `ZK_CLUSTER_NAME`, but restore the files of the copy into empty volumes (docs/recovery.md#restore-other-data).",
   },
   'ZK-VOLUME-023': {
     severity: 'error',

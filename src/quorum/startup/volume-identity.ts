@@ -18,7 +18,7 @@ import {
 import { classifyVoterChange, formatVoterIds } from '../voter-sets.ts';
 
 /** The advice in error messages for users who do intend to use the data of another ensemble. */
-export const COPY_ENSEMBLE_REMEDY =
+const COPY_ENSEMBLE_REMEDY =
   'copy the data to empty volumes, as "Move to another namespace" in docs/recovery.md describes';
 
 /** The input for checking that a volume belongs to the member that is about to start on it. */

@@ -8,7 +8,7 @@ import { isLongTestRun } from '../../support/long.ts';
 it('with TLS and SASL, only authenticated clients can write, and no write is lost when the pod of the leader is deleted', async () => {
   const namespace = await useNamespace('security');
   const tls = issueCertificate(namespace);
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'Certificates of your own'));
   await namespace.shell(readDocumentedCommands('docs/authentication.md', 'SASL authentication'));
   const [name = '', password = ''] = (await namespace.shell('cat users')).split(':');
 

@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runToEnd } from '../../support/applications/application.ts';
 import { type Kafka, RECORDS_TOPIC, startKafka } from '../../support/applications/kafka.ts';
-import { readExamples } from '../../support/applications/manual.ts';
+import { readClientPodFlags, readExamples } from '../../support/applications/manual.ts';
 import { takeBackup, useSite, useWriter } from '../../support/applications/scenarios.ts';
+import { TLS_SETTINGS, writeCredentials } from '../../support/applications/security.ts';
 import type { Site } from '../../support/applications/site.ts';
 import { lacksPacketFilter } from '../../support/dead-nodes.ts';
 import { buildMinimalEnv } from '../../support/local-ensemble/launch.ts';
@@ -15,13 +16,17 @@ const LATER_TOPIC = 'later';
 const SHARED_KEY = 'from-a-short-lived-producer';
 const SHORT_LIVED_PRODUCERS = 3;
 
-/** Runs shell commands as in a client pod, which has zkCli.sh on its PATH. */
+/** Runs shell commands as in a client pod, which has zkCli.sh on its PATH and the brokers' certificate. */
 function runInClientPod(site: Site, commands: string): Promise<string> {
   const env = buildMinimalEnv(getTestJavaHome());
   const command = site.onApplicationHost({
     file: 'bash',
     args: ['--norc', '-c', commands],
-    env: { ...env, PATH: `${getTestZooKeeperHome()}/bin:${env['PATH']}` },
+    env: {
+      ...env,
+      PATH: `${getTestZooKeeperHome()}/bin:${env['PATH']}`,
+      CLIENT_JVMFLAGS: readClientPodFlags(),
+    },
   });
   return runToEnd(command, site.directory);
 }
@@ -45,9 +50,11 @@ async function restartBrokers(kafka: Kafka, brokers = kafka.brokers): Promise<vo
 it.skipIf(lacksPacketFilter)(
   "after the manual's steps for a restore, Kafka has every record of the restored topics, and replicates new ones",
   async () => {
-    const site = await useSite();
+    const site = await useSite(TLS_SETTINGS);
+    writeCredentials(site);
     await site.startMembers();
-    const kafka = await startKafka(site, { javaHome: getTestJavaHome() });
+    const zooKeeperSettings = `${readExamples('Kafka', 'properties')[0]}zookeeper.set.acl=true`;
+    const kafka = await startKafka(site, { javaHome: getTestJavaHome(), zooKeeperSettings });
     const earlierWriter = useWriter(kafka.data, 50);
     await earlierWriter.waitForProgress();
     const restore = await takeBackup(site);

@@ -3,6 +3,7 @@ import { startKafka } from '../../support/applications/kafka.ts';
 import { readExamples } from '../../support/applications/manual.ts';
 import { DISRUPTIONS, expectToWithstand, useSite } from '../../support/applications/scenarios.ts';
 import {
+  JAAS_FLAG,
   SASL_SETTINGS,
   TLS_SETTINGS,
   warmUpTls,
@@ -15,7 +16,7 @@ describe.skipIf(lacksPacketFilter)(
   'Kafka keeps its sessions, records and topics while the ensemble changes and fails',
   () => {
     const javaHome = getTestJavaHome();
-    const [tlsSettings, saslSettings = ''] = readExamples('Kafka with TLS and SASL', 'properties');
+    const [tlsSettings] = readExamples('Kafka', 'properties');
 
     it('in plaintext', async () => {
       const site = await useSite();
@@ -25,19 +26,19 @@ describe.skipIf(lacksPacketFilter)(
 
     it('with mTLS and SASL', async () => {
       const site = await useSite({ ...TLS_SETTINGS, ...SASL_SETTINGS });
-      writeCredentials(site, 'kafka', javaHome);
+      writeCredentials(site);
       await site.startMembers();
       const kafka = await startKafka(site, {
         javaHome,
-        zooKeeperSettings: `${tlsSettings}${saslSettings}`,
-        jvmFlags: ['-Djava.security.auth.login.config=/etc/kafka/client.jaas'],
+        zooKeeperSettings: `${tlsSettings}zookeeper.set.acl=true`,
+        jvmFlags: [JAAS_FLAG],
       });
       await expectToWithstand(site, kafka, DISRUPTIONS, warmUpTls);
     });
 
     it('with TLS, but without a client certificate', async () => {
       const site = await useSite({ ...TLS_SETTINGS, ZK_CLIENT_CERTIFICATES: 'none' });
-      writeCredentials(site, 'kafka', javaHome);
+      writeCredentials(site);
       await site.startMembers();
       const zooKeeperSettings = tlsSettings.replaceAll(/^.*\.keystore\..*\n/gm, '');
       expect(zooKeeperSettings).not.toBe(tlsSettings);

@@ -1,7 +1,9 @@
 import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { readExamples } from '../../support/applications/manual.ts';
 import { takeBackup, useSite, useWriter } from '../../support/applications/scenarios.ts';
+import { TLS_SETTINGS, writeCredentials } from '../../support/applications/security.ts';
 import { startSolr } from '../../support/applications/solr.ts';
 import { lacksPacketFilter } from '../../support/dead-nodes.ts';
 import { getTestJavaHome } from '../../support/real-members.ts';
@@ -15,9 +17,11 @@ const listLaterCores = (home: string) =>
 it.skipIf(lacksPacketFilter)(
   "after the manual's steps for a restore, Solr has every document of the restored collections, and accepts changes",
   async () => {
-    const site = await useSite();
+    const site = await useSite(TLS_SETTINGS);
+    writeCredentials(site);
     await site.startMembers();
-    const solr = await startSolr(site, { javaHome: getTestJavaHome() });
+    const [variables] = readExamples('Solr', 'sh');
+    const solr = await startSolr(site, { javaHome: getTestJavaHome(), variables });
     await solr.metadata.add('before-the-backup');
     const earlierWriter = useWriter(solr.data, 50);
     await earlierWriter.waitForProgress();

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readExamples } from '../../support/applications/manual.ts';
 import { DISRUPTIONS, expectToWithstand, useSite } from '../../support/applications/scenarios.ts';
 import {
+  JAAS_FLAG,
   SASL_SETTINGS,
   TLS_SETTINGS,
   warmUpTls,
@@ -25,9 +26,10 @@ describe.skipIf(lacksPacketFilter)(
 
     it('with mTLS and SASL', async () => {
       const site = await useSite({ ...TLS_SETTINGS, ...SASL_SETTINGS });
-      writeCredentials(site, 'solr', javaHome);
+      writeCredentials(site);
       await site.startMembers();
-      const [variables] = readExamples('Solr with TLS and SASL', 'sh');
+      const [example] = readExamples('Solr', 'sh');
+      const variables = example.replace('flags="', `flags="${JAAS_FLAG} -Dzookeeper.fips-mode=false `);
       const solr = await startSolr(site, { javaHome, variables });
       // The manual says that this version of Solr cannot query a TLS port.
       expect(await solr.nodes[0].readZooKeeperStatus()).toMatchObject({

@@ -39,7 +39,9 @@ async function runInMember({ directory }: LocalMember, commands: string): Promis
     ZK_HOME: getTestZooKeeperHome(),
     ZK_CONF_DIR: join(directory, 'conf'),
   };
-  await execa('bash', ['-ec', commands.replaceAll('kubectl exec zk-0 -- ', '')], { env, extendEnv: false });
+  // Without -server, zkCli.sh connects to this member's plaintext port.
+  const script = commands.replaceAll(/kubectl exec \S+ -- | -server zk:3181/g, '');
+  await execa('bash', ['-ec', script], { env, extendEnv: false });
 }
 
 it.runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'enforceQuota'))(
@@ -66,7 +68,7 @@ it.runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'enforceQuota'))(
 );
 
 it.runIf(supportsDynamicMembership()).each(['static', 'dynamic'])(
-  'a locked-out ACL can be repaired through a follower (membership: %s)',
+  'a locked-out ACL can be repaired by a SASL superuser through a follower (membership: %s)',
   async (membership) => {
     const members = await start(2, {
       ZK_MEMBERSHIP: membership,
@@ -85,7 +87,8 @@ it.runIf(supportsDynamicMembership()).each(['static', 'dynamic'])(
 
     const [, jaasFile = ''] =
       /auth\.login\.config=([^\0]+)/.exec(readFileSync(`/proc/${follower.jvmPid()}/cmdline`, 'utf8')) ?? [];
-    const commands = readDocumentedCommands('docs/inspect.md', 'Repair an ACL');
+    const zkcli = readDocumentedCommands('docs/clients.md', 'Use zkCli.sh in a pod with SASL');
+    const commands = `${zkcli}zkcli setAcl /locked world:anyone:cdrwa`;
     await runInMember(follower, commands.replace('/dev/shm/zk-entrypoint/jaas.conf', jaasFile));
     expect(await client.send(request.setData('/locked', 'x'))).toBeDefined();
   },

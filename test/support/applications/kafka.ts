@@ -12,7 +12,7 @@ import {
   SMALL_JVM_FLAGS,
 } from './application.ts';
 import { startKafkaClient } from './kafka-client.ts';
-import { readExamples } from './manual.ts';
+import { readExamples, withoutTls } from './manual.ts';
 import type { Site } from './site.ts';
 
 const BROKER_IDS = [1, 2, 3];
@@ -28,7 +28,7 @@ log4j.appender.stdout.layout.ConversionPattern=[%d] %p %m (%c)%n
 
 export interface KafkaOptions {
   readonly javaHome: string;
-  /** The lines of server.properties that concern ZooKeeper. The default is the manual's first example. */
+  /** The lines of server.properties that concern ZooKeeper. The default is the manual's example without TLS. */
   readonly zooKeeperSettings?: string;
   readonly jvmFlags?: readonly string[];
 }
@@ -37,7 +37,11 @@ export type Kafka = Awaited<ReturnType<typeof startKafka>>;
 
 /** Starts three brokers, and creates a topic with a replica on each of them. */
 export async function startKafka(site: Site, options: KafkaOptions) {
-  const { javaHome, zooKeeperSettings = readExamples('Kafka', 'properties')[0], jvmFlags = [] } = options;
+  const {
+    javaHome,
+    zooKeeperSettings = withoutTls(readExamples('Kafka', 'properties')[0], 2),
+    jvmFlags = [],
+  } = options;
   const java = join(javaHome, 'bin/java');
   const jars = await fetchApplication('kafka');
   const classPath = readdirSync(jars)

@@ -1,25 +1,25 @@
 /** Certificates and passwords for a site whose members require both mTLS and SASL. */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { connect } from 'node:tls';
-import { execaSync } from 'execa';
 import type { LocalMember } from '../local-ensemble/member.ts';
 import { TestCertificateAuthority } from '../mounted-secret.ts';
 import { poll } from '../poll.ts';
-import { PASSWORD, readExamples } from './manual.ts';
+import { CLIENT_DIRECTORY, PASSWORD, readExamples } from './manual.ts';
 import { HEADLESS_DOMAIN, SERVING_TIMEOUT_MS, type Site } from './site.ts';
 
-/** As in the chart, the plaintext port stays open. */
+/** The plaintext port stays open, because the tests observe the members through it. */
 export const TLS_SETTINGS = {
   ZK_CLIENT_TLS_DIR: '/etc/zookeeper',
   ZK_CLIENT_TLS: 'both',
   ZK_SECURE_CLIENT_PORT: '3181',
 };
 export const SASL_SETTINGS = { ZK_CLIENT_USERS: `alice:${PASSWORD}` };
+export const JAAS_FLAG = `-Djava.security.auth.login.config=${CLIENT_DIRECTORY}/client.jaas`;
 
-/** Writes the members' certificate to /etc/zookeeper, and the files of the manual's clients to /etc/APPLICATION. */
-export function writeCredentials(site: Site, application: 'kafka' | 'solr', javaHome: string): void {
+/** Writes the members' certificate to /etc/zookeeper, and the files of the manual's clients to their directory. */
+export function writeCredentials(site: Site): void {
   const authority = new TestCertificateAuthority();
   try {
     const server = {
@@ -28,14 +28,13 @@ export function writeCredentials(site: Site, application: 'kafka' | 'solr', java
     };
     for (const [name, text] of Object.entries(server)) site.writeEtcFile(`zookeeper/${name}`, text);
     const client = authority.issue('DNS:client');
-    const clientPem = `${client['tls.key']}${client['tls.crt']}`;
     const files = {
       'ca.crt': authority.certificate,
-      'client.pem': clientPem,
+      'tls-combined.pem': `${client['tls.key']}${client['tls.crt']}`,
       'client.jaas': readExamples('Connect with SASL', 'text', 'docs/clients.md')[0],
-      ...createKeyStores(authority.directory, clientPem, javaHome),
     };
-    for (const [name, content] of Object.entries(files)) site.writeEtcFile(`${application}/${name}`, content);
+    for (const [name, content] of Object.entries(files))
+      site.writeEtcFile(`${basename(CLIENT_DIRECTORY)}/${name}`, content);
   } finally {
     authority.remove();
   }
@@ -56,24 +55,4 @@ export async function warmUpTls({ directory, members }: Site): Promise<void> {
   };
   const waitOptions = { timeoutMs: SERVING_TIMEOUT_MS, retriesErrors: true };
   await Promise.all(members.map((member) => poll(() => askRuok(member), waitOptions)));
-}
-
-/** Converts the client's key and the ca.crt in the directory to the JKS format. */
-function createKeyStores(directory: string, clientPem: string, javaHome: string): Record<string, Buffer> {
-  const run = (file: string, args: string) => execaSync(file, args.split(' '), { cwd: directory });
-  const keytool = join(javaHome, 'bin/keytool');
-  writeFileSync(join(directory, 'client.pem'), clientPem);
-  run('openssl', `pkcs12 -export -in client.pem -out client.p12 -passout pass:${PASSWORD}`);
-  const source = `-srckeystore client.p12 -srcstorepass ${PASSWORD}`;
-  run(
-    keytool,
-    `-importkeystore ${source} -destkeystore keystore.jks -deststoretype JKS -deststorepass ${PASSWORD}`,
-  );
-  run(
-    keytool,
-    `-importcert -noprompt -file ca.crt -keystore truststore.jks -storetype JKS -storepass ${PASSWORD}`,
-  );
-  return Object.fromEntries(
-    ['keystore.jks', 'truststore.jks'].map((name) => [name, readFileSync(join(directory, name))]),
-  );
 }

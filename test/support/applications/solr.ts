@@ -11,7 +11,7 @@ import {
   runToEnd,
   SMALL_JVM_FLAGS,
 } from './application.ts';
-import { readExamples } from './manual.ts';
+import { readExamples, withoutTls } from './manual.ts';
 import type { Site } from './site.ts';
 
 const DOCUMENTS_COLLECTION = 'documents';
@@ -19,7 +19,7 @@ const WAIT_OPTIONS = { timeoutMs: APPLICATION_TIMEOUT_MS, intervalMs: 250, retri
 
 export interface SolrOptions {
   readonly javaHome: string;
-  /** Shell commands that set Solr's variables. The default is the manual's first example. */
+  /** Shell commands that set Solr's variables. The default is the manual's example without TLS. */
   readonly variables?: string;
 }
 
@@ -39,8 +39,8 @@ export type Solr = Awaited<ReturnType<typeof startSolr>>;
 
 /** Creates the chroot, starts two nodes, and creates a collection with a replica on each of them. */
 export async function startSolr(site: Site, options: SolrOptions) {
-  const [plainVariables, createChroot = '', startCommand = ''] = readExamples('Solr', 'sh');
-  const { javaHome, variables = plainVariables } = options;
+  const [tlsVariables, createChroot = '', startCommand = ''] = readExamples('Solr', 'sh');
+  const { javaHome, variables = withoutTls(tlsVariables, 1) } = options;
   const installation = await fetchApplication('solr');
   const nodes = [createNode(1), createNode(2)] as const;
 

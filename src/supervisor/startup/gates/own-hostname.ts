@@ -1,6 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import type { LocalNameLookup } from '../../../platform/network/hostname.ts';
-import { COPY_ENSEMBLE_REMEDY } from '../../../quorum/startup/volume-identity.ts';
 import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import type { MemberDescription } from '../../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
@@ -83,6 +82,7 @@ function createClonedVolumeFinding(member: MemberDescription, configuredHost: st
   return createFinding('ZK-VOLUME-021', {
     subject: member.config.settings.dataDir,
     problem: `the volume belongs to ${member.self.host}, which is another machine; with this volume, ${configuredHost} would join that machine's ensemble`,
-    remedy: `attach the correct volume (${COPY_ENSEMBLE_REMEDY})`,
+    remedy:
+      'attach the correct volume; to use the data of this one, restore its files into empty volumes, as "Restore other data" in docs/recovery.md describes',
   });
 }

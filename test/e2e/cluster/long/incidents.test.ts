@@ -31,7 +31,7 @@ it('a deleted subtree can be read from a second release, while the ensemble keep
 it('after an expired certificate has ended the quorum, renewing it in the Secret is enough', async () => {
   const namespace = await useNamespace('expiry');
   issueCertificate(namespace);
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'Certificates of your own'));
   const release = await ManagedRelease.installIn(
     namespace,
     3,

@@ -11,7 +11,7 @@ it('a managed upgrade works with Helm 3, as a subchart, and with TLS, SASL, the 
   const namespace = await useNamespace('managed-secure');
   useHelm(namespace, 3);
   const tls = issueCertificate(namespace);
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'Certificates of your own'));
   for (const heading of ['SASL authentication', 'Peer key'])
     await namespace.shell(readDocumentedCommands('docs/authentication.md', heading));
   const [name = '', password = ''] = (await namespace.shell('cat users')).split(':');

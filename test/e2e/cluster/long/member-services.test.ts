@@ -6,30 +6,36 @@ import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
 import { Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
 import { createWriterPod } from '../../../support/cluster-ensemble/writer-pod.ts';
 
-it("the per-member Services work with the manual's certificate and the strictest NetworkPolicy, and follow a scaling", async () => {
+it("the per-member Services work with the manual's own certificates and the strictest NetworkPolicy, and follow a scaling", async () => {
   const namespace = await useNamespace('member-services');
   const createCertificate = readDocumentedCommands('docs/security.md', 'Certificate requirements');
   await namespace.shell(createCertificate.replace('namespace=default', `namespace=${namespace.name}`));
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
-  namespace.writeFile('tls.yaml', readDocumentedBlocks('docs/security.md', 'TLS', 'yaml')[0]);
-  const strictest = '--set=networkPolicy.allowExternal=false,networkPolicy.allowExternalEgress=false';
-  const release = await ManagedRelease.installIn(namespace, 3, '--values=tls.yaml', strictest);
+  const heading = 'Certificates of your own';
+  await namespace.shell(readDocumentedBlocks('docs/security.md', heading).join(''));
+  namespace.writeFile('tls.yaml', readDocumentedBlocks('docs/security.md', heading, 'yaml')[0]);
+  const release = await ManagedRelease.installIn(
+    namespace,
+    3,
+    '--values=chart/values-production.yaml',
+    '--values=tls.yaml',
+    '--set=networkPolicy.allowExternal=false,networkPolicy.allowExternalEgress=false',
+  );
   const uids = await release.uids();
+  expect(await namespace.helm('get', 'notes', 'zk')).not.toContain('WARNING');
+  await namespace.exec('zk-0', 'zk-entrypoint', 'sanity');
 
-  await createWriterPod(namespace);
-  await namespace.kubectl('label', 'pod/writer', 'zk-client=true');
-  const [properties] = readDocumentedBlocks('docs/clients.md', 'Connect with TLS', 'properties');
-  namespace.writeFile('client.properties', properties.replace(/.*keyStore.*\n/g, ''));
-  for (const file of ['ca.crt', 'client.properties'])
-    await namespace.kubectl('cp', file, `writer:/tmp/${file}`);
+  await namespace.shell(readDocumentedCommands('docs/clients.md', 'Connect with TLS'));
+  const identity = await namespace.shell(readDocumentedCommands('docs/clients.md', 'Start a client pod'));
+  expect(identity).toContain('x509: CN=app');
   const expectToConnect = (server: string) =>
-    eventually(async () => {
-      const command = `cd /tmp && zkCli.sh -server ${server} -client-configuration ./client.properties ls /`;
-      expect(await namespace.exec('writer', 'bash', '-c', command)).toContain('[zookeeper]');
-    });
+    eventually(async () =>
+      expect(await namespace.exec('client', 'zkCli.sh', '-server', server, 'ls', '/')).toContain(
+        'zookeeper]',
+      ),
+    );
 
   for (const replicas of [4, 3]) {
-    await release.upgrade(`--set=service.perMember.internal=true,replicaCount=${replicas}`);
+    await release.upgrade(`--set=replicaCount=${replicas}`);
     const servers = /(\S+) \(TLS\)/.exec(await namespace.helm('get', 'notes', 'zk'))?.[1]?.split(',') ?? [];
     expect(servers).toHaveLength(replicas);
     await expectToConnect(servers.at(-1) ?? '');

@@ -79,7 +79,7 @@ it('a single-member ensemble can be restored to a point in time, and `kubectl zk
 it('`kubectl zk restore` works on an ensemble that uses TLS, SASL and signed status responses between members', async () => {
   const namespace = await useNamespace('restore-secure');
   const tls = issueCertificate(namespace);
-  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'Certificates of your own'));
   await namespace.shell(readDocumentedCommands('docs/authentication.md', 'SASL authentication'));
   await namespace.shell(
     'openssl rand -hex 32 >peer-key; kubectl create secret generic zk-peer-key --from-file=peer-key',
