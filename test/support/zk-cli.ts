@@ -6,7 +6,7 @@ import { getTestJavaHome, getTestZooKeeperHome } from './real-members.ts';
 
 /** Runs the ZooKeeper CLI against a member with the given JVM flags, and returns its output. */
 export async function runZkCli(
-  { host, port }: LocalMember,
+  { host, port }: Pick<LocalMember, 'host' | 'port'>,
   flags: readonly string[],
   ...args: readonly string[]
 ) {

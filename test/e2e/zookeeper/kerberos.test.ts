@@ -98,6 +98,11 @@ describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authenticat
     if (enforcesAuthentication) {
       expect(created).toMatch(/Created \/kerberos/);
       expect(await runZkCli(second, flags, 'get', '/kerberos')).toContain('Insufficient permission');
+      // On loopback, as behind a closed plaintext port, the client cannot derive the server's principal.
+      const principalFlag = `-Dzookeeper.server.principal=${buildPrincipal(first.host)}`;
+      expect(
+        await runZkCli({ host: 'localhost', port: first.port }, [...flags, principalFlag], 'ls', '/'),
+      ).toContain('kerberos, zookeeper');
       const jaasPath = join(kdc.directory, 'ops.jaas');
       const options = `useKeyTab=true keyTab="${kdc.createKeytab('ops', 'ops')}" principal=ops`;
       writeFileSync(
