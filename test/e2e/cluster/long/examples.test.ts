@@ -1,4 +1,4 @@
-/** Runs the manual's examples as printed, on one production installation. The test needs Python with pip. */
+/** Runs the manual's examples as printed, on one production installation under a platform's policies. It needs Python with pip. */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
@@ -6,14 +6,16 @@ import { readTlsSecret } from '../../../support/cluster/cert-manager.ts';
 import { readDocumentedBlocks, readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import type { ManagedRelease } from '../../../support/cluster/managed-release.ts';
-import { followInstallationGuide } from '../../../support/cluster/production.ts';
+import { enforcePolicies } from '../../../support/cluster/policies.ts';
+import { installProduction } from '../../../support/cluster/production.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 
 const APP_ONLY = 'x509:CN=app:cdrwa';
 
 it("the manual's examples work on the production values", { timeout: 2_400_000 }, async () => {
   const namespace = await useNamespace('examples');
-  const release = await followInstallationGuide(namespace);
+  const release = await installProduction(namespace, await enforcePolicies(namespace));
+  await follow(namespace, 'install.md', 'Connect an application');
   expect(await startClientPod(namespace, 'app')).toContain('x509: CN=app');
   await reachOneMember(namespace);
   await cleanUpSubtree(namespace);
