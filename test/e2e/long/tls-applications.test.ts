@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
 import { capCpu } from '../../support/cpu-cap.ts';
 import { stop } from '../../support/local-ensemble/member-actions.ts';
 import {
@@ -28,6 +29,11 @@ const pki = createPki();
 pki.issue('rsa', { issuer: 'ca', key: 'rsa:2048' });
 for (const name of ['client', 'rsa']) pki.write(`${name}.pem`, pki.readKeyStore(name));
 const inWorkspace = (name: string) => join(pki.directory, name);
+
+const installKazoo = () =>
+  execa('python3', ['-m', 'pip', 'install', '--quiet', '--target=python', 'kazoo==2.11.0'], {
+    cwd: pki.directory,
+  });
 
 const KAZOO = `
 import sys
@@ -84,7 +90,7 @@ describe.each(['TLSv1.2', 'TLSv1.3'])('a busy server with %s', (protocol) => {
     });
 
     it('of kazoo', async () => {
-      await run('python3', ['-m', 'pip', 'install', '--quiet', '--target=python', 'kazoo==2.11.0']);
+      await installKazoo();
       expect(await run('python3', ['-c', KAZOO, getAddress(), name], { PYTHONPATH: 'python' })).toBe(
         `CN=${name}`,
       );
@@ -95,6 +101,30 @@ describe.each(['TLSv1.2', 'TLSv1.3'])('a busy server with %s', (protocol) => {
       expect(await run('go', ['run', 'main.go', getAddress(), name, protocol])).toBe('imok');
     });
   });
+});
+
+it("the manual's kazoo example verifies the server's name, and its variables replace the system's CAs", async () => {
+  const server = await startTlsServers(pki);
+  onTestFinished(server.close);
+  await installKazoo();
+  const [example] = readDocumentedBlocks('docs/clients.md', 'kazoo', 'python');
+  const connect = async (host: string, ca: string, trustedBySystem = ca) => {
+    const script = `import logging, socket
+logging.basicConfig()
+resolve = socket.getaddrinfo
+socket.getaddrinfo = lambda host, *rest: resolve('${server.address.host}', *rest)
+${example}print(zk.get_children('/'))`
+      .replace('zk:3181', `${host}:${server.address.port}`)
+      .replace('/tls/ca.crt', ca)
+      .replaceAll('/tls/tls.', 'client.');
+    const env = { PYTHONPATH: 'python', SSL_CERT_FILE: trustedBySystem, SSL_CERT_DIR: pki.directory };
+    return (await execa('python3', ['-c', script], { cwd: pki.directory, env })).stdout;
+  };
+  expect(await connect('localhost', 'ca.crt')).toBe("['zookeeper']");
+  await expect(connect('other', 'ca.crt')).rejects.toThrow('Hostname mismatch');
+  // rsa.crt has not signed the server's certificate.
+  expect(await connect('localhost', 'rsa.crt', 'ca.crt')).toBe("['zookeeper']");
+  await expect(connect('localhost', 'rsa.crt')).rejects.toThrow('certificate verify failed');
 });
 
 it('600 Java clients keep their sessions through a rolling restart of members with 500 millicores', async () => {

@@ -1,8 +1,8 @@
-/** Runs the manual's examples as printed, on one production installation under a platform's policies. It needs Python with pip. */
-import { createInterface } from 'node:readline';
-import { execa } from 'execa';
-import { expect, it, onTestFinished } from 'vitest';
-import { readTlsSecret } from '../../../support/cluster/cert-manager.ts';
+/**
+ * Runs the manual's examples as printed, on one production installation under a platform's policies. The kazoo example is in
+ * tls-applications.test.ts, because the test cluster has no Python.
+ */
+import { expect, it } from 'vitest';
 import { readDocumentedBlocks, readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import type { ManagedRelease } from '../../../support/cluster/managed-release.ts';
@@ -20,7 +20,6 @@ it("the manual's examples work on the production values", { timeout: 2_400_000 }
   await reachOneMember(namespace);
   await cleanUpSubtree(namespace);
   await raiseKafkaCounters(namespace);
-  await connectWithKazoo(namespace);
   await diagnoseMember(namespace);
   await restoreVolumeFiles(release);
   await repairAcls(release);
@@ -58,7 +57,7 @@ async function cleanUpSubtree(namespace: Namespace): Promise<void> {
   await follow(namespace, 'inspect.md', 'Set a quota');
   const output = await runAsClient(namespace, 'ls /shop/tables/t7', 'listquota /shop');
   expect(output).toMatch(/^\[\]$/m);
-  expect(output).toContain('count=100000');
+  expect(output).toContain('countHardLimit=100000');
 }
 
 /** The znodes have the ACL that `zookeeper.set.acl=true` gives them. kafka-restore.test.ts has real brokers. */
@@ -76,30 +75,6 @@ async function raiseKafkaCounters(namespace: Namespace): Promise<void> {
   expect(await runInClientShell(namespace, commands)).toContain('Raised the leader epoch of 1 partitions');
   const output = await runAsClient(namespace, `get ${state}`, `get ${block}`);
   expect(output).toMatch(/"leader":1,"leader_epoch":\d{8},"isr".*"block_start":"\d{13}"/s);
-}
-
-/** No image has Python, so kazoo runs on this machine, where every name leads to a forwarded port. */
-async function connectWithKazoo(namespace: Namespace): Promise<void> {
-  const { ca, cert, key } = await readTlsSecret(namespace, 'zk-client-app');
-  for (const [name, text] of Object.entries({ 'ca.crt': ca, 'tls.crt': cert, 'tls.key': key }))
-    namespace.writeFile(`tls/${name}`, text);
-  const cwd = namespace.directory;
-  await execa('python3', ['-m', 'pip', 'install', '--quiet', '--target=.', 'kazoo==2.11.0'], { cwd });
-  const forwarder = execa('kubectl', ['port-forward', 'service/zk', ':3181'], {
-    ...namespace.processOptions,
-    reject: false,
-  });
-  onTestFinished(() => void forwarder.kill());
-  const { value: line = '' } = await createInterface(forwarder.stdout)[Symbol.asyncIterator]().next();
-  const redirect = `import logging, socket
-logging.basicConfig()
-resolve = socket.getaddrinfo
-socket.getaddrinfo = lambda host, port, *rest: resolve('127.0.0.1', ${/:(\d+) ->/.exec(line)?.[1]}, *rest)`;
-  const example = readDocumentedBlocks('docs/clients.md', 'kazoo', 'python')[0].replaceAll('"/tls/', '"tls/');
-  const run = (code: string) =>
-    execa('python3', ['-c', `${redirect}\n${code}print(zk.get_children('/shop'))`], { cwd });
-  expect((await run(example)).stdout).toBe("['tables']");
-  await expect(run(example.replace('"zk:', '"other:'))).rejects.toThrow('Hostname mismatch');
 }
 
 async function diagnoseMember(namespace: Namespace): Promise<void> {

@@ -36,7 +36,8 @@ it("the per-member Services work with the manual's own certificates and the stri
 
   for (const replicas of [4, 3]) {
     await release.upgrade(`--set=replicaCount=${replicas}`);
-    const servers = /(\S+) \(TLS\)/.exec(await namespace.helm('get', 'notes', 'zk'))?.[1]?.split(',') ?? [];
+    const servers =
+      /connect to:\s+(\S+)/.exec(await namespace.helm('get', 'notes', 'zk'))?.[1]?.split(',') ?? [];
     expect(servers).toHaveLength(replicas);
     await expectToConnect(servers.at(-1) ?? '');
   }
