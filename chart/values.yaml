@@ -544,7 +544,7 @@ service:
     annotations: {}
   perMember:
     # Recommended. Creates a ClusterIP Service for each voting member, so that clients can connect to
-    # `zk-0:2181,zk-1:2181,zk-2:2181`. See "Connection strings" in docs/clients.md.
+    # `zk-0:3181,zk-1:3181,zk-2:3181`. See "Connection strings" in docs/clients.md.
     internal: false
     # Creates these Services with the given `type`, which by default exposes each member outside the cluster.
     enabled: false
