@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { eventually } from '../cluster-ensemble/cluster.ts';
+import { eventually, IMAGE_NAME } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { getTestJavaHome, getTestZooKeeperHome } from '../real-members.ts';
 import { readDocumentedCommands } from './documentation.ts';
@@ -18,12 +18,13 @@ export async function startLedger(namespace: Namespace): Promise<void> {
     ...['-d', namespace.directory, join(import.meta.dirname, 'Ledger.java')],
   ]);
   const commands = readDocumentedCommands('docs/install.md', 'Connect an application');
-  const { spec } = parse(/<<'END'\n(.*)^END$/ms.exec(commands)?.[1] ?? '');
+  const { spec } = parse(/<<END\n(.*)^END$/ms.exec(commands)?.[1] ?? '');
   const metadata = { name: 'ledger' };
   const flags =
     '-Xmx128m -XX:TieredStopAtLevel=1 -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider';
   const script = `java ${flags} -cp '/ledger:/opt/zookeeper/lib/*' Ledger ${SERVERS}; sleep infinity`;
   Object.assign(spec.containers[0], {
+    image: IMAGE_NAME,
     command: ['sh', '-c', script],
     resources: { requests: { cpu: '250m' } },
   });
