@@ -4,7 +4,7 @@ import { eventually } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { readDocumentedBlocks } from './documentation.ts';
 
-const IMAGE_NAME = 'registry.example/zk-entrypoint';
+const REPOSITORY = 'registry.example/zk-entrypoint';
 
 /** What the installation guide asks for (three members, three containers of managed upgrades and two of backups), and the writer. */
 const QUOTA = {
@@ -72,7 +72,7 @@ function expectDenied(namespace: Namespace, resources: object, message: string):
     capabilities: { drop: ['ALL'] },
     seccompProfile: { type: 'RuntimeDefault' },
   };
-  const image = `${IMAGE_NAME}:3.9`;
+  const image = `${REPOSITORY}:3.9`;
   const overrides = JSON.stringify({
     spec: { containers: [{ name: 'app', image, resources, securityContext }] },
   });
@@ -87,9 +87,9 @@ function findDigest(namespace: Namespace, tag: string): Promise<string> {
     );
     const pinned = items
       .flatMap(({ status }) => status.images ?? [])
-      .find(({ names }) => names.includes(`${IMAGE_NAME}:${tag}`))
-      ?.names.find((name) => name.startsWith(`${IMAGE_NAME}@`));
-    if (pinned === undefined) throw new Error(`no node reports the digest of ${IMAGE_NAME}:${tag}`);
-    return pinned.slice(IMAGE_NAME.length + 1);
+      .find(({ names }) => names.includes(`${REPOSITORY}:${tag}`))
+      ?.names.find((name) => name.startsWith(`${REPOSITORY}@`));
+    if (pinned === undefined) throw new Error(`no node reports the digest of ${REPOSITORY}:${tag}`);
+    return pinned.slice(REPOSITORY.length + 1);
   });
 }
