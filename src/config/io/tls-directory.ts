@@ -119,7 +119,7 @@ export function convertTlsDirectory({
     !isClientCertificate &&
     (issuers.length > 0 || caCertificates.some(({ raw }) => raw.equals(leafCertificate.raw)));
   const untrustedIssuerProblem = {
-    problem: `the certificate was issued by ${certificateChain.at(-1)?.issuer?.replaceAll('\n', ', ') ?? 'an unnamed issuer'}, whose CA certificate is neither in this file nor in ${caFilePath}`,
+    problem: `the certificate was issued by ${certificateChain.at(-1)?.issuer?.replaceAll('\n', ', ') || 'an unnamed issuer'}, whose CA certificate is neither in this file nor in ${caFilePath}`,
     remedy: `append the intermediate CA certificates (CA:TRUE) to the file, up to a CA that is in ${caFilePath}`,
   };
   const problem =

@@ -56,7 +56,7 @@ export function checkJavaCanRead(certificates: readonly X509Certificate[]): Prob
 /** Extracts the fields of a certificate that are validated and shown to users. */
 export function describeCertificate(certificate: X509Certificate): TlsCertificate {
   const { subjectAltName = '', validFrom, validTo } = certificate;
-  // Node returns undefined for an empty subject, although its type declarations promise a string.
+  // Some versions of Node return undefined for an empty subject, although its type is string.
   const { subject = '' }: { subject?: string } = certificate;
   // If the subject has several common names, as in `DC=example, CN=Users, CN=zk-0`, use the last, which is
   // the most specific.

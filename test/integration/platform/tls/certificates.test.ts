@@ -19,7 +19,7 @@ function validateChain(names: string, anchorNames = 'ca', connects = true): stri
   const [[leaf, ...issuers], anchors] = [readCertificates(names), readCertificates(anchorNames)];
   if (leaf === undefined) return 'nothing';
   const { isTrusted, path } = buildCertificateChain(leaf, issuers, anchors);
-  const untrusted = `leads to ${path.at(-1)?.issuer ?? 'nobody'}`;
+  const untrusted = `leads to ${path.at(-1)?.issuer || 'nobody'}`;
   return checkKeyUsage(leaf, { anchors, connects })?.problem ?? (isTrusted ? 'fine' : untrusted);
 }
 
