@@ -72,12 +72,16 @@ export class ReachRecorder {
     this.#lastRecord = { fileNames, committedZxid: isRecorded ? committedZxid : -1n, atMs: monotonicMs() };
   }
 
-  /** Without the extension, ZooKeeper may purge at any time. A snapshot is finished when the next one appears. */
+  /**
+   * A volume needs one snapshot on disk, and ZooKeeper does not flush the first. Without the extension, it may also purge
+   * at any time, so each later one is flushed too. A snapshot is finished when the next one appears.
+   */
   async #flushNewSnapshots(data: DataDirListing): Promise<void> {
     const newestName = data.snapshots[0]?.name;
-    if (newestName === this.#flushedName || isExtensionActive(this.#context.state.observation)) return;
-    await flushRetainedSnapshots(data);
-    this.#flushedName = newestName;
+    if (newestName === this.#flushedName) return;
+    if (this.#flushedName !== undefined && isExtensionActive(this.#context.state.observation)) return;
+    const flushedFiles = await flushRetainedSnapshots(data);
+    if (flushedFiles.length > 0) this.#flushedName = newestName;
   }
 
   /** Remembers a zxid that the server has seen committed, for the next record. */

@@ -1,4 +1,6 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { promises } from 'node:fs';
+import { basename } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { listVolume } from '../../../../src/storage/io/list-data-files.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
@@ -8,12 +10,10 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 import { startRespondingServer } from '../../../support/tcp-servers.ts';
 import { createMember, createObservation, createVolume } from '../../../unit/supervisor/startup/member.ts';
 
-it.each([
-  ['ends the notice of an earlier sync', false, undefined],
-  ['keeps the notice of a sync that begins while it measures', true, '0'],
-])('a new record %s', async (_, beginsSync, syncedAfter) => {
+/** Creates the recorder of a follower with the extension. */
+async function createRecorder(onQuery = (_recorder: ReachRecorder) => {}) {
   const server = await startRespondingServer(() => {
-    if (beginsSync) void recorder.expectSnapshot();
+    onQuery(recorder);
     return 'Zookeeper version: 3.9.6\nZxid: 0x100000005\nMode: follower\n';
   });
   onTestFinished(async () => server[Symbol.asyncDispose]());
@@ -36,9 +36,37 @@ it.each([
       update: async (change: (data: object) => object) => Object.assign(stateData, change(stateData)),
     },
   } as never);
+  return { recorder, stateData, directories };
+}
 
+it.each([
+  ['ends the notice of an earlier sync', false, undefined],
+  ['keeps the notice of a sync that begins while it measures', true, '0'],
+])('a new record %s', async (_, beginsSync, syncedAfter) => {
+  const { recorder, stateData } = await createRecorder((each) => beginsSync && void each.expectSnapshot());
   await recorder.poll();
   expect(stateData.begun.syncedAfter).toBe(syncedAfter);
+});
+
+it('the first snapshot of a volume is flushed once it is complete, and then left alone', async () => {
+  const { recorder, directories } = await createRecorder();
+  const flushedNames: string[] = [];
+  const { open } = promises;
+  const spy = vi.spyOn(promises, 'open').mockImplementation(async (path, flags) =>
+    Object.assign(await open(path, flags), {
+      sync: async () => void flushedNames.push(basename(String(path))),
+    }),
+  );
+  onTestFinished(() => spy.mockRestore());
+  const pollFlushes = async () => {
+    flushedNames.length = 0;
+    await recorder.poll();
+    return flushedNames.includes('snapshot.0');
+  };
+  writeVolume(directories, { 'snapshot.0': '' });
+  await recorder.poll();
+  writeVolume(directories, { 'snapshot.0': encodeSnapshot([]) });
+  expect([await pollFlushes(), await pollFlushes()]).toEqual([true, false]);
 });
 
 it('a start keeps the notice of a sync whose snapshot was never recorded', async () => {
