@@ -6,6 +6,7 @@ import { SIGNATURES_HEADER } from '../../../src/health/request-handler.ts';
 import { signWithPeerKeys } from '../../../src/quorum/io/supervisor-client.ts';
 import type { MemberStatus } from '../../../src/quorum/member-status.ts';
 import { formatStateFile, type StateFileData } from '../../../src/storage/state-file.ts';
+import { encodeSnapshot } from '../../support/data-files.ts';
 import { buildStandaloneEnv, createTempDirectory, runEntrypoint } from '../../support/run-program.ts';
 import { findFreePortString } from '../../support/supervised-process.ts';
 
@@ -160,7 +161,7 @@ export function createVolumeWithData(text?: string, { begun = false, epoch = 1 }
   const [data, log] = [volume.ZK_DATA_DIR, volume.ZK_DATA_LOG_DIR].map((path) => join(path, 'version-2'));
   for (const directory of [data, log] as string[]) mkdirSync(directory, { recursive: true });
   const files = {
-    [`${data}/${begun ? 'snapshot.0' : 'snapshot.100000000'}`]: `ZKSN\0\0\0\u0002${'\0'.repeat(8)}\0\0\0\u0001/`,
+    [`${data}/${begun ? 'snapshot.0' : 'snapshot.100000000'}`]: encodeSnapshot([]),
     [`${data}/acceptedEpoch`]: String(epoch),
     [`${data}/currentEpoch`]: String(epoch),
     ...(begun ? {} : { [`${log}/log.100000001`]: `ZKLG\0\0\0\u0002${'\0'.repeat(200)}` }),
