@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
+import { tryOrUndefined } from '../../src/platform/errors.ts';
+import { createSocketLister } from '../../src/platform/network/sockets.ts';
 import { isKeySupportedBy } from '../../src/zookeeper/config-keys.ts';
 import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
@@ -12,6 +14,7 @@ import { createEntrypointLauncher, createPlainLauncher, type Launcher } from './
 import type { LocalMember, StartOverrides } from './local-ensemble/member.ts';
 import { readMemberStateFile, stop, write } from './local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from './local-ensemble/writer.ts';
+import { poll } from './poll.ts';
 
 const SERVING_TIMEOUT_MS = 300_000;
 
@@ -99,7 +102,25 @@ export async function startMembers<Size extends number>(options: { size: Size; l
 
 /** Waits until all given members are serving. On timeout, the error includes their logs. */
 export async function waitForServingMembers(...members: readonly LocalMember[]): Promise<void> {
-  await waitUntilServing(members, { timeoutMs: SERVING_TIMEOUT_MS });
+  const roles = await waitUntilServing(members, { timeoutMs: SERVING_TIMEOUT_MS });
+  for (const [member, role] of roles) if (role === 'standalone') await waitForTlsPort(member);
+}
+
+/**
+ * A standalone server answers on its plaintext port before it opens its TLS port (ZooKeeperServerMain.runFromConfig).
+ * This reads the JVM's sockets, because a test may count the connections.
+ */
+async function waitForTlsPort(member: LocalMember): Promise<void> {
+  const zooCfg = tryOrUndefined(() => readFileSync(join(member.directory, 'conf/zoo.cfg'), 'utf8')) ?? '';
+  const [, tlsPort] = /^secureClientPort=(\d+)$/m.exec(zooCfg) ?? [];
+  const pid = tlsPort === undefined ? undefined : member.jvmPid();
+  if (pid === undefined) return;
+  const listSockets = createSocketLister();
+  await poll(() => listSockets(pid).some(({ port }) => port === Number(tlsPort)), {
+    timeoutMs: SERVING_TIMEOUT_MS,
+    isHopeless: () => member.pid === undefined,
+    describe: () => `the TLS port of ${member.name}:\n${member.readLogTail()}`,
+  });
 }
 
 /** Waits until the member's log matches the pattern. */
