@@ -179,7 +179,8 @@
 image.repository, image.tag and image.digest make {{ $image }}, which is not a valid image: remove the digest from the first two, and set image.digest
 {{- end }}
 {{- if and $hasBackupJobs (contains "@" $image) (not $values.backup.image) }}
-{{ ternary "image.tag has a digest" "image.digest is set" (empty $values.image.digest) }}, so the image of the backup job cannot be derived from it: set backup.image
+{{- $cause := ternary "image.tag has a digest" "image.repository and image.tag form a digest" (contains "@" (toString $values.image.tag)) }}
+{{ ternary $cause "image.digest is set" (empty $values.image.digest) }}, so the image of the backup job cannot be derived from it: set backup.image
 {{- end }}
 {{- range $key, $isUsed := dict "backup" $hasBackupJobs "managedUpgrades" $values.managedUpgrades.enabled }}
 {{- $given := (get $values $key).image }}

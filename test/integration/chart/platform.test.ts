@@ -191,6 +191,14 @@ describe.skipIf(HELM_PATH === '')('a digest', () => {
     for (const name of readImages(await renderPods({ image, backup: BACKUP }))) expect(name).toMatch(PINNED);
   });
 
+  it.each([
+    [{ digest: DIGEST }, 'image.digest is set'],
+    [{ tag: `3.9@${DIGEST}` }, 'image.tag has a digest'],
+    [{ repository: 'zk-entrypoint@sha256', tag: HASH }, 'image.repository and image.tag form a digest'],
+  ])('in %j is reported as "%s" when backup.image is missing', async (image, cause) => {
+    expect((await tryRenderChart({ image }, { extraArgs: EVERY_POD })).stderr).toContain(`- ${cause}, so `);
+  });
+
   it.each<[Values, string]>([
     [{ image: { tag: DIGEST } }, 'image.digest'],
     [{ image: { tag: `@${DIGEST}` } }, 'image.digest'],
