@@ -102,7 +102,9 @@ export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly 
   return [
     '-XX:+ExitOnOutOfMemoryError',
     '-Dsun.net.inetaddr.ttl=1',
-    ...(usesNetty(settings) ? [NETTY_CHUNK_SIZE_FLAG, ...LATE_COMPILATION_FLAGS] : []),
+    ...(usesNetty(settings)
+      ? [NETTY_CHUNK_SIZE_FLAG, NETTY_LEAK_DETECTION_FLAG, ...LATE_COMPILATION_FLAGS]
+      : []),
     ...buildJmxFlags(settings),
   ];
 }
@@ -115,14 +117,21 @@ export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly 
 const NETTY_CHUNK_SIZE_FLAG = '-Dio.netty.allocator.maxOrder=8';
 
 /**
- * Makes the optimizing compiler wait for ten times as many calls as usual. Otherwise, it takes a quarter of the CPU time
- * while the TLS clients reconnect, for code that is idle again a few seconds later.
+ * Turns off a debugging aid that records stack traces for a sample of the buffers, which every request pays for. This is
+ * the older name of the property, so a user's io.netty.leakDetection.level wins even from JAVA_TOOL_OPTIONS.
+ */
+const NETTY_LEAK_DETECTION_FLAG = '-Dio.netty.leakDetectionLevel=disabled';
+
+/**
+ * Makes the optimizing compiler wait for three times as many calls as usual. Otherwise, it takes a quarter of the CPU
+ * time while the TLS clients reconnect, for code that is idle again a few seconds later. The flags apply to all code, so
+ * a longer wait slows down the first tens of thousands of writes (`scripts/bench reconnect`).
  */
 const LATE_COMPILATION_FLAGS = [
-  '-XX:Tier4InvocationThreshold=50000',
-  '-XX:Tier4MinInvocationThreshold=6000',
-  '-XX:Tier4CompileThreshold=150000',
-  '-XX:Tier4BackEdgeThreshold=400000',
+  '-XX:Tier4InvocationThreshold=15000',
+  '-XX:Tier4MinInvocationThreshold=1800',
+  '-XX:Tier4CompileThreshold=45000',
+  '-XX:Tier4BackEdgeThreshold=120000',
 ];
 
 function buildLoggingFlag({ distribution }: PlanInput, path: string): string {

@@ -69,6 +69,16 @@ describe.runIf(hasExtension)('a server', () => {
     expect(await read(member, '/plaintext')).toBe('value');
   });
 
+  it.each([
+    ['disabled', ''],
+    ['paranoid', '-Dio.netty.leakDetection.level=paranoid'],
+  ])('runs Netty’s leak detector at the level %s with JAVA_TOOL_OPTIONS="%s"', async (level, options) => {
+    const { address, member } = await start({ env: { ZK_LOG_LEVEL: 'DEBUG', JAVA_TOOL_OPTIONS: options } });
+    expect(await identify(address, client)).toBe('CN=client');
+    await expect.poll(() => member.readLog()).toContain(`-Dio.netty.leakDetection.level: `);
+    expect(member.readLog()).toContain(`-Dio.netty.leakDetection.level: ${level}`);
+  });
+
   it('is ready only when its TLS port is open', async () => {
     const { address } = await start({ env: { ZK_READINESS: 'ruok', ZK_EXTENSION: 'false' } });
     expect(await isListening(address.host, address.port)).toBe(true);
