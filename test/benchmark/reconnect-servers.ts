@@ -29,3 +29,15 @@ export function listContenders(setup: Setup, tls: TlsSetup, variables: Readonly<
     },
   } satisfies Record<string, Contender>;
 }
+
+/** Returns the results of each contender. */
+export async function alternate<Result>(
+  rounds: number,
+  contenders: readonly Contender[],
+  measure: (contender: Contender) => Promise<Result>,
+): Promise<Result[][]> {
+  const results = contenders.map((): Result[] => []);
+  for (let round = 0; round < rounds; round += 1)
+    for (const [index, contender] of contenders.entries()) results[index]?.push(await measure(contender));
+  return results;
+}

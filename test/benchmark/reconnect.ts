@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { reservePortBlock } from '../support/local-ensemble/ports.ts';
-import { BATCH_SIZE, type ConnectionCost, measureConnectionCost } from './connection-cost.ts';
 import type { BenchFlags } from './flags.ts';
 import type { Setup } from './measure.ts';
-import { type Contender, listContenders } from './reconnect-servers.ts';
+import { compareConnectionCosts, compareRequestCosts } from './reconnect-costs.ts';
+import { alternate, listContenders } from './reconnect-servers.ts';
 import { type Outcome, type RoundResult, runRound } from './reconnect-sessions.ts';
 import { compareSamples, type Row, ratioAtMost, type Target, valueAtMost } from './report.ts';
 import { createTlsSetup } from './tls.ts';
@@ -15,21 +15,26 @@ const EVENTS = { restart: 'rolling restart', kill: 'kill of the leader' } as con
 
 export async function measureReconnections(setup: Setup, flags: BenchFlags): Promise<Row[]> {
   const directory = mkdtempSync(join(tmpdir(), 'zk-bench-'));
-  const { ports, release } = await reservePortBlock(1);
+  const { ports, release } = await reservePortBlock(2);
   try {
     const tls = createTlsSetup(directory, ports[0] as number, 'ec');
     const { ours, plaintext, plain } = listContenders(setup, tls, flags.variables);
     const rounds = flags.rounds ?? setup.scaleRounds(3);
-    // With dynamic membership, a single server would be a quorum of one, whereas that of zkServer.sh is standalone.
-    const standalone = listContenders(setup, tls, { ZK_MEMBERSHIP: 'static', ...flags.variables }).ours;
-    const costs = await alternate(rounds, [standalone, plain], measureConnectionCost);
+    const earlierTls = createTlsSetup(mkdtempSync(join(directory, 'earlier-')), ports[1] as number, 'ec');
+    const { variables } = flags;
+    // Requests differ by only a few percent, so they need more rounds.
+    const requestRounds = flags.rounds ?? setup.scaleRounds(7);
+    const costRows = [
+      ...(await compareConnectionCosts(setup, tls, { rounds, variables })),
+      ...(await compareRequestCosts(setup, [tls, earlierTls], { rounds: requestRounds, variables })),
+    ];
     const thousand = await alternate(rounds, [ours, plaintext], (each) => runRound(each, 1_000));
     // One round of zkServer.sh is enough to see whether it collapses, which may also end the round.
     const plainRound = await runRound(plain, 1_000).catch((error: Error) => error);
     thousand.push(plainRound instanceof Error ? [] : [plainRound]);
     const threeThousand = await alternate(1, [ours, plaintext], (each) => runRound(each, 3_000));
     return [
-      ...describeCosts(costs),
+      ...costRows,
       ...describeRounds('1,000 sessions', thousand, { lost: valueAtMost(0), medianPause: ratioAtMost(3) }),
       ...(plainRound instanceof Error
         ? [{ what: '1,000 sessions, zkServer.sh', why: plainRound.message }]
@@ -40,36 +45,6 @@ export async function measureReconnections(setup: Setup, flags: BenchFlags): Pro
     release();
     rmSync(directory, { recursive: true, force: true });
   }
-}
-
-/** Returns the results of each contender. */
-async function alternate<Result>(
-  rounds: number,
-  contenders: readonly Contender[],
-  measure: (contender: Contender) => Promise<Result>,
-): Promise<Result[][]> {
-  const results = contenders.map((): Result[] => []);
-  for (let round = 0; round < rounds; round += 1)
-    for (const [index, contender] of contenders.entries()) results[index]?.push(await measure(contender));
-  return results;
-}
-
-function describeCosts([ours = [], plain = []]: ConnectionCost[][]): Row[] {
-  const compare = (what: string, key: keyof ConnectionCost, limit: number): Row => ({
-    what: `CPU time for ${what}`,
-    unit: 'ms',
-    ...compareSamples(
-      ours.map((cost) => cost[key]),
-      plain.map((cost) => cost[key]),
-    ),
-    target: ratioAtMost(limit),
-  });
-  return [
-    compare(`a connection, the first ${BATCH_SIZE} after a start`, 'firstBatchMs', 0.5),
-    compare(`a connection, the third ${BATCH_SIZE}`, 'thirdBatchMs', 0.5),
-    compare('a read', 'readMs', 1),
-    compare('a write', 'writeMs', 1),
-  ];
 }
 
 function describeRounds(
