@@ -125,7 +125,7 @@ const NETTY_LEAK_DETECTION_FLAG = '-Dio.netty.leakDetectionLevel=disabled';
 /**
  * Makes the optimizing compiler wait for three times as many calls as usual. Otherwise, it takes a quarter of the CPU
  * time while the TLS clients reconnect, for code that is idle again a few seconds later. The flags apply to all code, so
- * a longer wait slows down the first tens of thousands of writes (`scripts/bench reconnect`).
+ * a longer wait slows down the first tens of thousands of writes.
  */
 const LATE_COMPILATION_FLAGS = [
   '-XX:Tier4InvocationThreshold=15000',
