@@ -4,21 +4,18 @@ import { getPlaintextAddress } from '../config/settings/tls.ts';
 import { HealthConnection, type HealthConnectionOptions } from '../health/io/http-connection.ts';
 import { createTextResponse, matchRoute } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
-import { sleepUnlessAborted } from '../platform/poll.ts';
-import { queryPeers } from '../quorum/io/query-peers.ts';
+import { pollWithBackoff } from '../platform/poll.ts';
+import { PEER_TIMEOUT_MS, queryEnsembleMembers } from '../quorum/io/query-peers.ts';
+import { listUndecidedVoters } from '../quorum/startup/bootstrap.ts';
 import { PLACEHOLDER_RESPONSE } from '../zookeeper/io/four-letter-client.ts';
 import type { MemberContext } from './context.ts';
-import type { MemberDescription } from './observation.ts';
 
 const MAX_CONNECTIONS = 256;
 const REQUEST_TIMEOUT_MS = 3_000;
-const POLL_INTERVAL_MS = 1_000;
-/**
- * How long the temporary listener on the client port stays open for peers that are still waiting to start. The time is
- * limited, because such a peer may itself be waiting for a quorum that needs this member.
- */
-const MAX_WAIT_FOR_PEERS_MS = 20_000;
+const POLL_DELAYS = { firstMs: 250, longestMs: 1_000 };
+const LOG_INTERVAL_MS = 30_000;
 
+type StandInContext = Pick<MemberContext, 'state' | 'signal' | 'log'>;
 type RequestHandler = HealthConnectionOptions['handleRequest'];
 
 /** A temporary listener that takes the place of ZooKeeper on the client port. */
@@ -33,15 +30,13 @@ export interface ClientPortStandIn {
  * needs that status to decide whether to bootstrap.
  */
 export async function startClientPortStandIn(
-  { state, signal }: Pick<MemberContext, 'state' | 'signal'>,
+  context: StandInContext,
   handleRequest: RequestHandler,
 ): Promise<ClientPortStandIn | undefined> {
-  const { settings } = state.member.config;
-  let wasStatusRequested = false;
+  const { settings } = context.state.member.config;
   const handleStatusRequest: RequestHandler = async (request) => {
     if (matchRoute(request.url) !== '/status')
       return createTextResponse(404, 'this port serves only /status\n');
-    wasStatusRequested = true;
     return handleRequest(request);
   };
   // /status is not served on the client port if the user has disabled the health endpoint or restricted it to one
@@ -55,28 +50,35 @@ export async function startClientPortStandIn(
   if (listener === undefined) return undefined;
   return {
     async close() {
-      const doPeersUseClientPort =
-        wasStatusRequested || state.observation.responses.some((peer) => peer.isOnClientPort);
-      if (doPeersUseClientPort) await waitForPeersToDecide(state.member, signal);
+      if (shouldServeStatus) await waitForBootstrapVoters(context);
       await listener.close();
     },
   };
 }
 
 /**
- * Delays closing the temporary listener until every peer has decided how to start. The peers read /status from that
- * listener, which is no longer possible once the JVM has the client port.
+ * Waits until the members that form the first quorum have decided to start. They may be able to read this member's
+ * status only from the temporary listener, so there is no time limit: if it closed earlier, they would wait forever.
  */
-async function waitForPeersToDecide(member: MemberDescription, signal: AbortSignal): Promise<void> {
-  const deadlineMs = monotonicMs() + MAX_WAIT_FOR_PEERS_MS;
-  let pollsWithoutWaitingPeer = 0;
-  // Two polls in a row must find no waiting peer, because a peer that has just started does not report that it is
-  // waiting yet.
-  while (pollsWithoutWaitingPeer < 2 && monotonicMs() < deadlineMs && !signal.aborted) {
-    await sleepUnlessAborted(POLL_INTERVAL_MS, signal);
-    const peers = await queryPeers(member.peers, member.config.settings, POLL_INTERVAL_MS);
-    pollsWithoutWaitingPeer = peers.some((peer) => peer.status?.waiting) ? 0 : pollsWithoutWaitingPeer + 1;
-  }
+async function waitForBootstrapVoters({ state, signal, log }: StandInContext): Promise<void> {
+  const {
+    member,
+    decision: { bootstrapVoters },
+  } = state;
+  if (bootstrapVoters === undefined) return;
+  let nextLogMs = monotonicMs() + LOG_INTERVAL_MS;
+  await pollWithBackoff(signal, POLL_DELAYS, async () => {
+    const peers = await queryEnsembleMembers(member, member.peers, member.config.settings, PEER_TIMEOUT_MS);
+    const hosts = listUndecidedVoters(bootstrapVoters, peers).map((peer) => peer.member.host);
+    if (hosts.length > 0 && monotonicMs() >= nextLogMs) {
+      nextLogMs = monotonicMs() + LOG_INTERVAL_MS;
+      log.write(
+        'info',
+        `this member waits for ${hosts.join(' and ')} to be ready to bootstrap the ensemble; check that all members run and can reach each other, and restart this member if you have changed the server list`,
+      );
+    }
+    return hosts.length === 0;
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
-import { describeMissingStatus } from '../peer.ts';
+import { describeMissingStatus, type Peer } from '../peer.ts';
 import { chooseBootstrapVoters, sameVoters, type VoterSet } from '../voter-sets.ts';
 import type { VoterChangeInput } from './static-list-change.ts';
 
@@ -21,11 +21,12 @@ export interface BootstrapInput extends Pick<VoterChangeInput, 'myid' | 'voters'
   readonly isRestoring?: boolean;
 }
 
+/** `bootstrapVoters` are the members that vote without data to form the first quorum. */
 export type BootstrapDecision =
   /** Start without voting, and sync the data from the leader. */
-  | { readonly kind: 'join'; readonly reason: string }
+  | { readonly kind: 'join'; readonly reason: string; readonly bootstrapVoters?: VoterSet }
   /** Start and vote with empty data, because the first quorum cannot form without this member. */
-  | { readonly kind: 'create' }
+  | { readonly kind: 'create'; readonly bootstrapVoters: VoterSet }
   /** Do not start yet. `hasLostData` is true if the state file shows that this member had data before. */
   | { readonly kind: 'wait'; readonly hasLostData: boolean; readonly message: string };
 
@@ -62,15 +63,26 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   if (input.isRestoring && areAllVotersConfirmed && !anyPeerHasData)
     return { kind: 'wait', hasLostData, message: NO_RESTORED_DATA_MESSAGE };
   const bootstrapVoters = areAllVotersConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
-  if (bootstrapVoters.includes(myid)) return { kind: 'create' };
+  if (bootstrapVoters.includes(myid)) return { kind: 'create', bootstrapVoters };
   if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid))
-    return { kind: 'join', reason: 'the other members form the quorum' };
+    return { kind: 'join', reason: 'the other members form the quorum', bootstrapVoters };
   const bootstrapHosts = peers
     .filter(({ member }) => bootstrapVoters.includes(member.id))
     .map(({ member }) => member.host);
   const dataDescription = hasLostData ? 'this member has lost its data' : 'this member has no data';
   const message = `${dataDescription} and waits until ${describeWaitCondition(bootstrapHosts, unconfirmedReasons)}`;
   return { kind: 'wait', hasLostData, message };
+}
+
+/**
+ * Returns the bootstrap voters that may not have decided to start yet, and so still need the status of every other
+ * voter. This includes those that do not respond. Waiting for them delays no quorum, because the first one needs them all.
+ */
+export function listUndecidedVoters(bootstrapVoters: VoterSet, peers: readonly Peer[]): Peer[] {
+  if (peers.some(({ mode }) => isInQuorum(mode))) return [];
+  const hasDecided = ({ status, isElecting }: Peer) =>
+    isElecting || status?.volume === 'data' || status?.emptyVote === 'yes' || status?.emptyVote === 'no';
+  return peers.filter((peer) => bootstrapVoters.includes(peer.member.id) && !hasDecided(peer));
 }
 
 function describeWaitCondition(

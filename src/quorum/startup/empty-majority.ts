@@ -8,6 +8,11 @@ export interface EmptyVoteInput {
   readonly peers: readonly Peer[];
   /** The pods for which ZK_CONSENT has a token to vote without data. All pods of a StatefulSet get the same list. */
   readonly consentedPods: readonly string[];
+  /**
+   * The server ids of the peers that last reported their status on the client port. Such a peer does not respond at all
+   * while its JVM starts, so silence does not show that it is down.
+   */
+  readonly peersOnClientPort: ReadonlySet<number>;
 }
 
 export type EmptyVoteDecision =
@@ -23,11 +28,12 @@ export type EmptyVoteDecision =
  * The caller must publish `emptyVote: 'pending'` before it queries the peers for the final decision. Of two members
  * that receive consent at the same moment, at least one then sees the other, and the lower id goes first.
  */
-export function decideEmptyVote({ myid, voters, peers, consentedPods }: EmptyVoteInput): EmptyVoteDecision {
+export function decideEmptyVote(input: EmptyVoteInput): EmptyVoteDecision {
+  const { myid, voters, peers } = input;
   const otherVoters = peers.filter(({ member }) => member.id !== myid && voters.includes(member.id));
   const givesWay = ({ member, status }: Peer) => status?.emptyVote === 'pending' && member.id > myid;
   const emptyVotes = otherVoters.flatMap((peer) =>
-    givesWay(peer) ? [] : (describeEmptyVote(peer, consentedPods) ?? []),
+    givesWay(peer) ? [] : (describeEmptyVote(peer, input) ?? []),
   );
   const allowedPeerCount = quorumSize(voters.length) - 2;
   if (emptyVotes.length > allowedPeerCount)
@@ -37,11 +43,18 @@ export function decideEmptyVote({ myid, voters, peers, consentedPods }: EmptyVot
 }
 
 /** Explains why a peer votes without data, or may do so. Returns undefined if it has data, has no vote or is down. */
-function describeEmptyVote(peer: Peer, consentedPods: readonly string[]): string | undefined {
+function describeEmptyVote(
+  peer: Peer,
+  { consentedPods, peersOnClientPort }: EmptyVoteInput,
+): string | undefined {
   const { member, status } = peer;
   if (status === undefined) {
     const isConsented = consentedPods.includes(member.host.toLowerCase().split('.', 1)[0] ?? '');
-    const mayVote = peer.isElecting || peer.isTimedOut || (isConsented && !peer.isOnHold);
+    const mayVote =
+      peer.isElecting ||
+      peer.isTimedOut ||
+      peersOnClientPort.has(member.id) ||
+      (isConsented && !peer.isOnHold);
     return mayVote ? `${describeMissingStatus(peer)}, and may vote without data` : undefined;
   }
   // Earlier versions do not report `emptyVote`.

@@ -47,6 +47,13 @@ describe.skipIf(!hasCompose)('a Docker Compose file that was written for another
       .toMatch(/all members have responded: host3 [^()]*\([^()]*not published/);
     expect(await exec('zk1', 'sh', '-c', 'echo srvr | nc localhost 2181')).toContain('has not started yet');
 
+    // The third member hears the other two before they can hear it. Once ZooKeeper has its client port, they never can.
+    await compose('stop', 'host3');
+    await compose('up', '--detach', 'zk3');
+    const readLog = () => compose('logs', 'zk3');
+    await expect.poll(readLog, { interval: 1_000 }).toMatch(/started the JVM|ready to bootstrap/);
+    expect(await readLog()).not.toContain('started the JVM');
+
     await compose('up', '--detach');
     await waitUntilServing(...MEMBERS);
     await exec('zk1', 'zk-entrypoint', 'sanity');

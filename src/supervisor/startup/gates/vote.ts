@@ -7,6 +7,7 @@ import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/sta
 import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
 import { getEnsembleProgram } from '../../../util/platform-advice.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
+import type { StartupDecision } from '../../member-state.ts';
 import {
   excludeFormerMembers,
   getLastServedVoters,
@@ -42,11 +43,16 @@ const CONSENT_CHECK_WAIT: StartupWait = {
  */
 export function createVoteGate(services: StartupServices): Gate {
   let wasBootstrapAllowed = false;
+  const peersOnClientPort = new Set<number>();
 
   return (initialObservation, refreshCount) => {
     const isBootstrapConfirmed = wasBootstrapAllowed;
     wasBootstrapAllowed = false;
     let observation = initialObservation;
+    for (const { member, status, isOnClientPort } of observation.responses) {
+      if (isOnClientPort) peersOnClientPort.add(member.id);
+      else if (status !== undefined) peersOnClientPort.delete(member.id);
+    }
 
     const voterCheck = checkVoterSet(observation);
     if (voterCheck.kind === 'refuse') return { kind: 'refuse', findings: [voterCheck.finding] };
@@ -77,7 +83,7 @@ export function createVoteGate(services: StartupServices): Gate {
       services.waiting.info(
         `this member has no data, so it joins without voting until it has synced (${decision.reason})`,
       );
-      return allowStart(observation, { isBootstrapping: false });
+      return allowStart(observation, { isBootstrapping: false, bootstrapVoters: decision.bootstrapVoters });
     }
     if (decision.kind === 'create') {
       wasBootstrapAllowed = true;
@@ -85,14 +91,17 @@ export function createVoteGate(services: StartupServices): Gate {
       services.waiting.info(
         'this member has no data, and no quorum has any data to sync from, so this member bootstraps an empty database',
       );
-      return allowStart(observation, { isBootstrapping: true });
+      return allowStart(observation, { isBootstrapping: true, bootstrapVoters: decision.bootstrapVoters });
     }
 
-    return awaitConsentToVote(observation, decision, services);
+    return awaitConsentToVote(observation, decision, peersOnClientPort, services);
   };
 }
 
-function allowStart(observation: Observation, decided: { isBootstrapping: boolean }): GateResult {
+function allowStart(
+  observation: Observation,
+  decided: Pick<StartupDecision, 'isBootstrapping' | 'bootstrapVoters'>,
+): GateResult {
   const emptyVote = decided.isBootstrapping || !hasNoVote(observation) ? 'yes' : 'no';
   return { kind: 'pass', observed: { ...observation, emptyVote }, decided };
 }
@@ -104,6 +113,7 @@ function allowStart(observation: Observation, decided: { isBootstrapping: boolea
 function awaitConsentToVote(
   observation: Observation,
   { message, hasLostData }: Extract<BootstrapDecision, { kind: 'wait' }>,
+  peersOnClientPort: ReadonlySet<number>,
   services: StartupServices,
 ): GateResult {
   const { member, volume } = observation;
@@ -116,6 +126,7 @@ function awaitConsentToVote(
     consentedPods: member.config.settings.consents
       .filter(({ kind }) => kind === 'empty-volume' || kind === 'empty-majority')
       .map(({ pod }) => pod),
+    peersOnClientPort,
   });
   if (givenKind === 'empty-majority' || (wasAnnounced && decision.kind === 'allow')) {
     // The volume is read again, because the consent must apply to its current contents.

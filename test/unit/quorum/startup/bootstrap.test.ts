@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
-import { type BootstrapInput, decideBootstrap } from '../../../../src/quorum/startup/bootstrap.ts';
+import {
+  type BootstrapInput,
+  decideBootstrap,
+  listUndecidedVoters,
+} from '../../../../src/quorum/startup/bootstrap.ts';
 import { createPeer } from '../peer.ts';
 
 type ReportedStatus = Partial<MemberStatus> | undefined;
@@ -91,6 +95,7 @@ describe('a starting member without data', () => {
   it('in a scale-up from one member to three, the second member may vote although it has no data', () => {
     expect(decideBootstrap(buildInput(2, THREE, { 1: withData([1]), 3: emptyVolume(THREE) }))).toEqual({
       kind: 'create',
+      bootstrapVoters: [2],
     });
   });
 
@@ -145,5 +150,32 @@ describe('a starting member without data', () => {
       hasLostData: true,
       message: message,
     });
+  });
+});
+
+describe('the voters that still need the status of a starting member', () => {
+  const decided = createPeer(2, { emptyVote: 'yes' });
+
+  it.each([
+    ['waits', createPeer(1, { waiting: true }), [1]],
+    ['has just started its checks', createPeer(1, { waiting: false }), [1]],
+    ['checks a consent', createPeer(1, { waiting: true, emptyVote: 'pending' }), [1]],
+    ['is down', createPeer(1), [1]],
+    ['does not answer in time', createPeer(1, undefined, { isTimedOut: true }), [1]],
+    ['has decided to vote', createPeer(1, { emptyVote: 'yes' }), []],
+    ['has decided to join', createPeer(1, { emptyVote: 'no' }), []],
+    ['already runs ZooKeeper', createPeer(1, undefined, { isElecting: true }), []],
+    ['has data by now', createPeer(1, { volume: 'data' }), []],
+  ])('a bootstrap voter %s', (_state, peer, ids) => {
+    expect(listUndecidedVoters([1, 2], [peer, decided]).map(({ member }) => member.id)).toEqual(ids);
+  });
+
+  it('does not include a member that waits for the first quorum, which would be a deadlock', () => {
+    expect(listUndecidedVoters([1, 2], [decided, createPeer(3, { waiting: true })])).toEqual([]);
+  });
+
+  it('does not include a bootstrap voter that went down after a quorum had formed', () => {
+    const peers = [createPeer(1), createPeer(2, undefined, { mode: 'leader' })];
+    expect(listUndecidedVoters([1, 2, 3], peers)).toEqual([]);
   });
 });

@@ -16,7 +16,14 @@ import type { StartupWait } from '../../../../../src/supervisor/startup/waiting.
 import { createPeer } from '../../../quorum/peer.ts';
 import { createMember, createObservation, createVolume, DATA_FILES } from '../member.ts';
 
-type PeerState = 'unresolved' | 'unreachable' | 'older version' | 'empty' | 'data' | 'serving';
+type PeerState =
+  | 'unresolved'
+  | 'unreachable'
+  | 'older version'
+  | 'empty'
+  | 'empty on client port'
+  | 'data'
+  | 'serving';
 
 /** Creates the response of the peer with the given id. */
 function createResponse({ ensembleName, voters }: MemberDescription, id: number, peerState: PeerState): Peer {
@@ -29,6 +36,7 @@ function createResponse({ ensembleName, voters }: MemberDescription, id: number,
   if (peerState === 'unreachable' || peerState === 'older version') return createPeer(id);
   const status = { ensemble: ensembleName.name, domain: ensembleName.domain, servers: [], voters };
   if (peerState === 'empty') return createPeer(id, status);
+  if (peerState === 'empty on client port') return createPeer(id, status, { isOnClientPort: true });
   const mode = peerState === 'serving' ? 'leader' : undefined;
   return createPeer(id, { ...status, volume: 'data', known: [1, 2, 3] }, { mode });
 }
@@ -241,6 +249,22 @@ describe('the startup check that decides whether a member may vote', () => {
     expect(outcome).toMatchObject({ isBootstrapping: true, usedConsents: [{ kind: 'empty-volume' }] });
     expect(codes).toContain('ZK-VOLUME-029');
   });
+
+  it.each([
+    ['the health port counts as down', 'empty', true],
+    ['the client port may be starting ZooKeeper without data', 'empty on client port', false],
+  ] as const)(
+    'after consent to vote without data, a silent peer that last answered on %s',
+    async (_case, lastState, mayStart) => {
+      const peerStates = [
+        [lastState, 'unreachable'],
+        ['unreachable', 'unreachable'],
+      ] as const;
+      const { outcome, waits } = await start([NO_FILES], { ...withEmptyVolumeConsent, peerStates });
+      expect(outcome !== undefined).toBe(mayStart);
+      expect(waits.some(({ remedy }) => remedy.includes('may vote without data'))).toBe(!mayStart);
+    },
+  );
 
   it('a member waits and reports that it is not ready if its changed server list could lead to two separate quorums', async () => {
     const voters = [1, 4, 5, 6, 7];
