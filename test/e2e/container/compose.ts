@@ -1,5 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -35,6 +43,26 @@ async function startDockerApi(directory: string): Promise<Record<string, string>
   return { DOCKER_HOST: `unix://${socket}` };
 }
 
+/**
+ * Pins and announces the MAC address of a project's bridges. With Podman 4.3, a bridge takes the lowest address of its
+ * ports, so starting or stopping one container can cut the others off from their DNS server for a minute.
+ */
+async function pinBridgeAddresses(project: string): Promise<void> {
+  if (!engine.endsWith('podman') || process.getuid?.() !== 0) return;
+  const bridges = await runEngine(
+    'network',
+    'ls',
+    `--filter=name=^${project}_`,
+    '--format={{.NetworkInterface}}',
+  );
+  for (const bridge of bridges.split('\n')) {
+    const addressFile = `/sys/class/net/${bridge}/address`;
+    if (!existsSync(addressFile)) continue;
+    writeFileSync(`/proc/sys/net/ipv4/conf/${bridge}/arp_notify`, '1');
+    await execa('ip', ['link', 'set', bridge, 'address', readFileSync(addressFile, 'utf8').trim()]);
+  }
+}
+
 function createShell(directory: string, env: Record<string, string>, composeFlags: readonly string[]) {
   const bin = join(directory, 'node_modules/.bin');
   mkdirSync(bin, { recursive: true });
@@ -65,14 +93,15 @@ export async function createProject(text: string, ...files: readonly string[]) {
   writeFileSync(join(directory, '.env'), `ZOOKEEPER_IMAGE=${image}\n`);
   const env = { ...(await startDockerApi(directory)), ZOOKEEPER_IMAGE: image };
   const flags = ['-p', name, ...[...files, file].flatMap((path) => ['-f', path])];
-  const compose = async (...args: readonly string[]) =>
-    (
-      await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], {
-        env,
-        stdin: 'ignore',
-        timeout: 300_000,
-      })
-    ).stdout;
+  const compose = async (...args: readonly string[]) => {
+    const { stdout } = await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], {
+      env,
+      stdin: 'ignore',
+      timeout: 300_000,
+    });
+    if (args[0] === 'up') await pinBridgeAddresses(name);
+    return stdout;
+  };
   onTestFinished(async () => void (await compose('down', '--volumes', '--timeout', '0')));
   const containerName = (service: string) => `${name}-${service}-1`;
   const exec = (service: string, ...command: readonly string[]) =>
