@@ -36,7 +36,7 @@ export class ReachRecorder {
   #committedZxid: bigint | undefined;
   #isStandalone = false;
   #syncCount = 0;
-  #flushedName: string | undefined;
+  #lastFlush: { readonly name: string; readonly hasLog: boolean } | undefined;
   #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
 
   constructor(context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>) {
@@ -52,7 +52,7 @@ export class ReachRecorder {
     const { data, log } = await this.#listVolume();
     const fileNames = [...data.snapshots, ...log.logs].map(({ name }) => name).join();
     const hasSameFiles = fileNames === this.#lastRecord.fileNames;
-    await this.#flushNewSnapshots(data);
+    await this.#flushNewSnapshots({ data, log });
     if (hasSameFiles && monotonicMs() - this.#lastRecord.atMs < RECORD_INTERVAL_MS) return;
     const syncCount = this.#syncCount;
     const committedZxid = await this.#queryCommittedZxid();
@@ -73,15 +73,18 @@ export class ReachRecorder {
   }
 
   /**
-   * A volume needs one snapshot on disk, and ZooKeeper does not flush the first. Without the extension, it may also purge
-   * at any time, so each later one is flushed too. A snapshot is finished when the next one appears.
+   * A volume needs one snapshot on disk, and ZooKeeper does not flush the first. Until there is a log, each new leader
+   * rewrites it in place (ZooKeeperServer.loadData). Without the extension, ZooKeeper may also purge at any time, so each
+   * later one is flushed too. A snapshot is finished when the next one appears.
    */
-  async #flushNewSnapshots(data: DataDirListing): Promise<void> {
-    const newestName = data.snapshots[0]?.name;
-    if (newestName === this.#flushedName) return;
-    if (this.#flushedName !== undefined && isExtensionActive(this.#context.state.observation)) return;
+  async #flushNewSnapshots({ data, log }: VolumeListing): Promise<void> {
+    const name = data.snapshots[0]?.name;
+    if (name === undefined) return;
+    const current = { name, hasLog: log.logs.length > 0 };
+    if (isDeepStrictEqual(current, this.#lastFlush)) return;
+    if (this.#lastFlush?.hasLog && isExtensionActive(this.#context.state.observation)) return;
     const flushedFiles = await flushRetainedSnapshots(data);
-    if (flushedFiles.length > 0) this.#flushedName = newestName;
+    if (flushedFiles.length > 0) this.#lastFlush = current;
   }
 
   /** Remembers a zxid that the server has seen committed, for the next record. */

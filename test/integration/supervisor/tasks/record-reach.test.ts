@@ -48,8 +48,8 @@ it.each([
   expect(stateData.begun.syncedAfter).toBe(syncedAfter);
 });
 
-it('the first snapshot of a volume is flushed once it is complete, and then left alone', async () => {
-  const { recorder, directories } = await createRecorder();
+/** Returns a function that polls the recorder, and tells whether that flushed the first snapshot. */
+function watchFlushes(recorder: ReachRecorder) {
   const flushedNames: string[] = [];
   const { open } = promises;
   const spy = vi.spyOn(promises, 'open').mockImplementation(async (path, flags) =>
@@ -58,14 +58,28 @@ it('the first snapshot of a volume is flushed once it is complete, and then left
     }),
   );
   onTestFinished(() => spy.mockRestore());
-  const pollFlushes = async () => {
+  return async () => {
     flushedNames.length = 0;
     await recorder.poll();
     return flushedNames.includes('snapshot.0');
   };
+}
+
+it('the first snapshot of a volume is flushed once it is complete, and then left alone', async () => {
+  const { recorder, directories } = await createRecorder();
+  const pollFlushes = watchFlushes(recorder);
   writeVolume(directories, { 'snapshot.0': '' });
   await recorder.poll();
   writeVolume(directories, { 'snapshot.0': encodeSnapshot([]) });
+  expect([await pollFlushes(), await pollFlushes()]).toEqual([true, false]);
+});
+
+it('the first snapshot is flushed again with the first log, because a new leader may have rewritten it', async () => {
+  const { recorder, directories } = await createRecorder();
+  const pollFlushes = watchFlushes(recorder);
+  await promises.rm(`${directories.dataLogDir}/version-2/log.100000001`);
+  expect([await pollFlushes(), await pollFlushes()]).toEqual([true, false]);
+  writeVolume(directories, { 'log.100000001': encodeLog(buildTxns(1, 1, 5)) });
   expect([await pollFlushes(), await pollFlushes()]).toEqual([true, false]);
 });
 
