@@ -6,16 +6,24 @@ import { createTextResponse, matchRoute } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { pollWithBackoff } from '../platform/poll.ts';
 import { PEER_TIMEOUT_MS, queryEnsembleMembers } from '../quorum/io/query-peers.ts';
-import { listUndecidedVoters } from '../quorum/startup/bootstrap.ts';
+import { hasVotesForQuorum } from '../quorum/startup/bootstrap.ts';
 import { PLACEHOLDER_RESPONSE } from '../zookeeper/io/four-letter-client.ts';
 import type { MemberContext } from './context.ts';
+import type { StartupWait, WaitReporter } from './startup/waiting.ts';
 
 const MAX_CONNECTIONS = 256;
 const REQUEST_TIMEOUT_MS = 3_000;
 const POLL_DELAYS = { firstMs: 250, longestMs: 1_000 };
-const LOG_INTERVAL_MS = 30_000;
+/** In a healthy start, the wait for votes takes about a second. */
+const REPORT_AFTER_MS = 30_000;
+const VOTES_WAIT: StartupWait = {
+  reason: 'votes',
+  message: 'this member has no data and waits until enough members are ready to bootstrap the ensemble',
+  remedy: 'see the logs of the other members; to make this member repeat its startup checks, restart it',
+  isReady: true,
+};
 
-type StandInContext = Pick<MemberContext, 'state' | 'signal' | 'log'>;
+type StandInContext = Pick<MemberContext, 'state' | 'signal'>;
 type RequestHandler = HealthConnectionOptions['handleRequest'];
 
 /** A temporary listener that takes the place of ZooKeeper on the client port. */
@@ -31,6 +39,7 @@ export interface ClientPortStandIn {
  */
 export async function startClientPortStandIn(
   context: StandInContext,
+  waiting: WaitReporter,
   handleRequest: RequestHandler,
 ): Promise<ClientPortStandIn | undefined> {
   const { settings } = context.state.member.config;
@@ -50,35 +59,31 @@ export async function startClientPortStandIn(
   if (listener === undefined) return undefined;
   return {
     async close() {
-      if (shouldServeStatus) await waitForBootstrapVoters(context);
+      if (shouldServeStatus && context.state.decision.isBeforeQuorum) await waitForVotes(context, waiting);
       await listener.close();
     },
   };
 }
 
 /**
- * Waits until the members that form the first quorum have decided to start. They may be able to read this member's
+ * Waits until enough members have decided to vote for the first quorum to form. They may be able to read this member's
  * status only from the temporary listener, so there is no time limit: if it closed earlier, they would wait forever.
  */
-async function waitForBootstrapVoters({ state, signal, log }: StandInContext): Promise<void> {
-  const {
-    member,
-    decision: { bootstrapVoters },
-  } = state;
-  if (bootstrapVoters === undefined) return;
-  let nextLogMs = monotonicMs() + LOG_INTERVAL_MS;
+async function waitForVotes({ state, signal }: StandInContext, waiting: WaitReporter): Promise<void> {
+  const { member, decision } = state;
+  const reportAtMs = monotonicMs() + REPORT_AFTER_MS;
   await pollWithBackoff(signal, POLL_DELAYS, async () => {
     const peers = await queryEnsembleMembers(member, member.peers, member.config.settings, PEER_TIMEOUT_MS);
-    const hosts = listUndecidedVoters(bootstrapVoters, peers).map((peer) => peer.member.host);
-    if (hosts.length > 0 && monotonicMs() >= nextLogMs) {
-      nextLogMs = monotonicMs() + LOG_INTERVAL_MS;
-      log.write(
-        'info',
-        `this member waits for ${hosts.join(' and ')} to be ready to bootstrap the ensemble; check that all members run and can reach each other, and restart this member if you have changed the server list`,
-      );
-    }
-    return hosts.length === 0;
+    // The identity that this member proposes is derived from these responses (see `recordEmptyStart`).
+    const responses = state.observation.responses.map(
+      (earlier) => peers.find((peer) => peer.member.id === earlier.member.id && peer.status) ?? earlier,
+    );
+    state.updateObservation({ responses });
+    if (hasVotesForQuorum(member.voters, peers, decision.isBootstrapping)) return true;
+    if (monotonicMs() >= reportAtMs) waiting.report(VOTES_WAIT);
+    return false;
   });
+  waiting.clear();
 }
 
 /**

@@ -1,6 +1,5 @@
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { StallReport } from '../quorum/stall-report.ts';
-import type { VoterSet } from '../quorum/voter-sets.ts';
 import type { Jvm } from './lifecycle/lifecycle.ts';
 import type { MemberDescription, Observation, VolumeState } from './observation.ts';
 
@@ -8,8 +7,8 @@ import type { MemberDescription, Observation, VolumeState } from './observation.
 export interface StartupDecision {
   /** True if the server starts with an empty database and may vote, instead of syncing from a leader first. */
   readonly isBootstrapping: boolean;
-  /** The members that vote without data to form the first quorum, if this member has found that one must be formed. */
-  readonly bootstrapVoters?: VoterSet | undefined;
+  /** True if this member has heard all voters, and found that the first quorum has yet to form. */
+  readonly isBeforeQuorum?: true | undefined;
   /** True if the committed configuration already included this member during the lifetime of this pod. */
   readonly wasMember: boolean;
   /**

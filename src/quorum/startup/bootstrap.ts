@@ -1,3 +1,4 @@
+import { quorumSize } from '../../config/ensemble/member.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { describeMissingStatus, type Peer } from '../peer.ts';
 import { chooseBootstrapVoters, sameVoters, type VoterSet } from '../voter-sets.ts';
@@ -21,12 +22,11 @@ export interface BootstrapInput extends Pick<VoterChangeInput, 'myid' | 'voters'
   readonly isRestoring?: boolean;
 }
 
-/** `bootstrapVoters` are the members that vote without data to form the first quorum. */
 export type BootstrapDecision =
-  /** Start without voting, and sync the data from the leader. */
-  | { readonly kind: 'join'; readonly reason: string; readonly bootstrapVoters?: VoterSet }
+  /** Start without voting, and sync the data from the leader. `isBeforeQuorum` is true if the others have yet to form it. */
+  | { readonly kind: 'join'; readonly reason: string; readonly isBeforeQuorum?: true }
   /** Start and vote with empty data, because the first quorum cannot form without this member. */
-  | { readonly kind: 'create'; readonly bootstrapVoters: VoterSet }
+  | { readonly kind: 'create' }
   /** Do not start yet. `hasLostData` is true if the state file shows that this member had data before. */
   | { readonly kind: 'wait'; readonly hasLostData: boolean; readonly message: string };
 
@@ -63,9 +63,9 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   if (input.isRestoring && areAllVotersConfirmed && !anyPeerHasData)
     return { kind: 'wait', hasLostData, message: NO_RESTORED_DATA_MESSAGE };
   const bootstrapVoters = areAllVotersConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
-  if (bootstrapVoters.includes(myid)) return { kind: 'create', bootstrapVoters };
+  if (bootstrapVoters.includes(myid)) return { kind: 'create' };
   if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid))
-    return { kind: 'join', reason: 'the other members form the quorum', bootstrapVoters };
+    return { kind: 'join', reason: 'the other members form the quorum', isBeforeQuorum: true };
   const bootstrapHosts = peers
     .filter(({ member }) => bootstrapVoters.includes(member.id))
     .map(({ member }) => member.host);
@@ -75,14 +75,18 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
 }
 
 /**
- * Returns the bootstrap voters that may not have decided to start yet, and so still need the status of every other
- * voter. This includes those that do not respond. Waiting for them delays no quorum, because the first one needs them all.
+ * Checks whether the members that have data, or have decided to vote without any, are enough for a quorum. Until then,
+ * a voter that has not decided yet still needs the status of all others. `hasVote` says whether this member votes.
  */
-export function listUndecidedVoters(bootstrapVoters: VoterSet, peers: readonly Peer[]): Peer[] {
-  if (peers.some(({ mode }) => isInQuorum(mode))) return [];
-  const hasDecided = ({ status, isElecting }: Peer) =>
-    isElecting || status?.volume === 'data' || status?.emptyVote === 'yes' || status?.emptyVote === 'no';
-  return peers.filter((peer) => bootstrapVoters.includes(peer.member.id) && !hasDecided(peer));
+export function hasVotesForQuorum(voters: VoterSet, peers: readonly Peer[], hasVote: boolean): boolean {
+  if (peers.some(({ mode }) => isInQuorum(mode))) return true;
+  // A server without a quorum is electing or read-only.
+  const isVoting = ({ status, isElecting, mode }: Peer) =>
+    status?.emptyVote === undefined
+      ? status?.volume === 'data' || isElecting || mode !== undefined
+      : status.emptyVote === 'yes';
+  const votingPeers = peers.filter((peer) => voters.includes(peer.member.id) && isVoting(peer));
+  return votingPeers.length + Number(hasVote) >= quorumSize(voters.length);
 }
 
 function describeWaitCondition(

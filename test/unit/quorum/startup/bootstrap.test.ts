@@ -3,7 +3,7 @@ import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
 import {
   type BootstrapInput,
   decideBootstrap,
-  listUndecidedVoters,
+  hasVotesForQuorum,
 } from '../../../../src/quorum/startup/bootstrap.ts';
 import { createPeer } from '../peer.ts';
 
@@ -95,7 +95,6 @@ describe('a starting member without data', () => {
   it('in a scale-up from one member to three, the second member may vote although it has no data', () => {
     expect(decideBootstrap(buildInput(2, THREE, { 1: withData([1]), 3: emptyVolume(THREE) }))).toEqual({
       kind: 'create',
-      bootstrapVoters: [2],
     });
   });
 
@@ -153,29 +152,31 @@ describe('a starting member without data', () => {
   });
 });
 
-describe('the voters that still need the status of a starting member', () => {
-  const decided = createPeer(2, { emptyVote: 'yes' });
-
+describe('the votes for the first quorum', () => {
   it.each([
-    ['waits', createPeer(1, { waiting: true }), [1]],
-    ['has just started its checks', createPeer(1, { waiting: false }), [1]],
-    ['checks a consent', createPeer(1, { waiting: true, emptyVote: 'pending' }), [1]],
-    ['is down', createPeer(1), [1]],
-    ['does not answer in time', createPeer(1, undefined, { isTimedOut: true }), [1]],
-    ['has decided to vote', createPeer(1, { emptyVote: 'yes' }), []],
-    ['has decided to join', createPeer(1, { emptyVote: 'no' }), []],
-    ['already runs ZooKeeper', createPeer(1, undefined, { isElecting: true }), []],
-    ['has data by now', createPeer(1, { volume: 'data' }), []],
-  ])('a bootstrap voter %s', (_state, peer, ids) => {
-    expect(listUndecidedVoters([1, 2], [peer, decided]).map(({ member }) => member.id)).toEqual(ids);
+    ['waits', createPeer(2, { waiting: true }), false],
+    ['has just started its checks', createPeer(2, { waiting: false }), false],
+    ['checks a consent', createPeer(2, { waiting: true, emptyVote: 'pending' }), false],
+    ['is down', createPeer(2), false],
+    ['does not answer in time', createPeer(2, undefined, { isTimedOut: true }), false],
+    ['runs ZooKeeper without a vote', createPeer(2, { emptyVote: 'no' }, { isElecting: true }), false],
+    ['is an observer with data', createPeer(4, { volume: 'data' }), false],
+    ['has decided to vote', createPeer(2, { emptyVote: 'yes' }), true],
+    ['has a high id, but has consent to vote', createPeer(3, { emptyVote: 'yes' }), true],
+    ['has a high id, but has data by now', createPeer(3, { volume: 'data' }), true],
+    ['is electing, and reports no status', createPeer(2, undefined, { isElecting: true }), true],
+    ['is read-only, and reports no status', createPeer(2, undefined, { mode: 'read-only' }), true],
+  ])('a voting member of three and a peer that %s', (_state, peer, isEnough) => {
+    expect(hasVotesForQuorum(THREE, [peer], true)).toBe(isEnough);
   });
 
-  it('does not include a member that waits for the first quorum, which would be a deadlock', () => {
-    expect(listUndecidedVoters([1, 2], [decided, createPeer(3, { waiting: true })])).toEqual([]);
+  it('a member without a vote does not count itself', () => {
+    const [first, second] = [createPeer(1, { emptyVote: 'yes' }), createPeer(2, { emptyVote: 'yes' })];
+    expect(hasVotesForQuorum(THREE, [first], false)).toBe(false);
+    expect(hasVotesForQuorum(THREE, [first, second], false)).toBe(true);
   });
 
-  it('does not include a bootstrap voter that went down after a quorum had formed', () => {
-    const peers = [createPeer(1), createPeer(2, undefined, { mode: 'leader' })];
-    expect(listUndecidedVoters([1, 2, 3], peers)).toEqual([]);
+  it('a serving quorum is enough, even if this member hears only part of it', () => {
+    expect(hasVotesForQuorum(FIVE, [createPeer(2, undefined, { mode: 'leader' })], false)).toBe(true);
   });
 });
