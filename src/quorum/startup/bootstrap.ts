@@ -75,16 +75,14 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
 }
 
 /**
- * Checks whether the members that have data, or have decided to vote without any, are enough for a quorum. Until then,
- * a voter that has not decided yet still needs the status of all others. `hasVote` says whether this member votes.
+ * Checks whether the members that have passed their startup checks have enough votes for a quorum. Until then, the
+ * quorum depends on a voter that may still need the status of all others. `hasVote` says whether this member votes.
  */
 export function hasVotesForQuorum(voters: VoterSet, peers: readonly Peer[], hasVote: boolean): boolean {
   if (peers.some(({ mode }) => isInQuorum(mode))) return true;
   // A server without a quorum is electing or read-only.
   const isVoting = ({ status, isElecting, mode }: Peer) =>
-    status?.emptyVote === undefined
-      ? status?.volume === 'data' || isElecting || mode !== undefined
-      : status.emptyVote === 'yes';
+    status?.emptyVote === undefined ? isElecting || mode !== undefined : status.emptyVote === 'yes';
   const votingPeers = peers.filter((peer) => voters.includes(peer.member.id) && isVoting(peer));
   return votingPeers.length + Number(hasVote) >= quorumSize(voters.length);
 }

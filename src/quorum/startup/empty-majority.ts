@@ -50,12 +50,10 @@ function describeEmptyVote(
   const { member, status } = peer;
   if (status === undefined) {
     const isConsented = consentedPods.includes(member.host.toLowerCase().split('.', 1)[0] ?? '');
-    const mayVote =
-      peer.isElecting ||
-      peer.isTimedOut ||
-      peersOnClientPort.has(member.id) ||
-      (isConsented && !peer.isOnHold);
-    return mayVote ? `${describeMissingStatus(peer)}, and may vote without data` : undefined;
+    const mayVote = peer.isElecting || peer.isTimedOut || (isConsented && !peer.isOnHold);
+    const reason = `${describeMissingStatus(peer)}, and may vote without data`;
+    if (mayVote) return reason;
+    return peersOnClientPort.has(member.id) ? `${reason}; if it is stopped, restart this member` : undefined;
   }
   // Earlier versions do not report `emptyVote`.
   const emptyVote = status.emptyVote ?? (status.waiting ? 'no' : 'yes');

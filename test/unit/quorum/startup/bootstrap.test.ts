@@ -160,10 +160,11 @@ describe('the votes for the first quorum', () => {
     ['is down', createPeer(2), false],
     ['does not answer in time', createPeer(2, undefined, { isTimedOut: true }), false],
     ['runs ZooKeeper without a vote', createPeer(2, { emptyVote: 'no' }, { isElecting: true }), false],
-    ['is an observer with data', createPeer(4, { volume: 'data' }), false],
+    ['is an observer', createPeer(4, { volume: 'data' }, { isElecting: true }), false],
+    ['has data, but has not finished its checks', createPeer(2, { volume: 'data' }), false],
     ['has decided to vote', createPeer(2, { emptyVote: 'yes' }), true],
     ['has a high id, but has consent to vote', createPeer(3, { emptyVote: 'yes' }), true],
-    ['has a high id, but has data by now', createPeer(3, { volume: 'data' }), true],
+    ['has data, and runs ZooKeeper', createPeer(3, { volume: 'data' }, { isElecting: true }), true],
     ['is electing, and reports no status', createPeer(2, undefined, { isElecting: true }), true],
     ['is read-only, and reports no status', createPeer(2, undefined, { mode: 'read-only' }), true],
   ])('a voting member of three and a peer that %s', (_state, peer, isEnough) => {

@@ -262,7 +262,9 @@ describe('the startup check that decides whether a member may vote', () => {
       ] as const;
       const { outcome, waits } = await start([NO_FILES], { ...withEmptyVolumeConsent, peerStates });
       expect(outcome !== undefined).toBe(mayStart);
-      expect(waits.some(({ remedy }) => remedy.includes('may vote without data'))).toBe(!mayStart);
+      expect(waits.some(({ remedy }) => remedy.includes('if it is stopped, restart this member'))).toBe(
+        !mayStart,
+      );
     },
   );
 
