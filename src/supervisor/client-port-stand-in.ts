@@ -59,22 +59,23 @@ export async function startClientPortStandIn(
   if (listener === undefined) return undefined;
   return {
     async close() {
-      if (shouldServeStatus && context.state.decision.isBeforeQuorum) await waitForVotes(context, waiting);
+      if (shouldServeStatus && context.state.decision.isFirstQuorumPending)
+        await waitForVotes(context, waiting);
       await listener.close();
     },
   };
 }
 
 /**
- * Waits until enough members have decided to vote for the first quorum to form. They may be able to read this member's
- * status only from the temporary listener, so there is no time limit: if it closed earlier, they would wait forever.
+ * Waits until enough voters have passed their startup checks to form the first quorum. They may be able to read this
+ * member's status only from the temporary listener, so there is no time limit: if it closed earlier, they would wait forever.
  */
 async function waitForVotes({ state, signal }: StandInContext, waiting: WaitReporter): Promise<void> {
   const { member, decision } = state;
   const reportAtMs = monotonicMs() + REPORT_AFTER_MS;
   await pollWithBackoff(signal, POLL_DELAYS, async () => {
     const peers = await queryEnsembleMembers(member, member.peers, member.config.settings, PEER_TIMEOUT_MS);
-    // The identity that this member proposes is derived from these responses (see `recordEmptyStart`).
+    // The history id that this member proposes is derived from these responses (see `recordEmptyStart`).
     const responses = state.observation.responses.map(
       (earlier) => peers.find((peer) => peer.member.id === earlier.member.id && peer.status) ?? earlier,
     );

@@ -23,8 +23,8 @@ export interface BootstrapInput extends Pick<VoterChangeInput, 'myid' | 'voters'
 }
 
 export type BootstrapDecision =
-  /** Start without voting, and sync the data from the leader. `isBeforeQuorum` is true if the others have yet to form it. */
-  | { readonly kind: 'join'; readonly reason: string; readonly isBeforeQuorum?: true }
+  /** Start without voting, and sync the data from the leader. */
+  | { readonly kind: 'join'; readonly reason: string; readonly isFirstQuorumPending?: true }
   /** Start and vote with empty data, because the first quorum cannot form without this member. */
   | { readonly kind: 'create' }
   /** Do not start yet. `hasLostData` is true if the state file shows that this member had data before. */
@@ -65,7 +65,7 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   const bootstrapVoters = areAllVotersConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
   if (bootstrapVoters.includes(myid)) return { kind: 'create' };
   if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid))
-    return { kind: 'join', reason: 'the other members form the quorum', isBeforeQuorum: true };
+    return { kind: 'join', reason: 'the other members form the quorum', isFirstQuorumPending: true };
   const bootstrapHosts = peers
     .filter(({ member }) => bootstrapVoters.includes(member.id))
     .map(({ member }) => member.host);

@@ -47,7 +47,8 @@ describe.skipIf(!hasCompose)('a Docker Compose file that was written for another
       .toMatch(/all members have responded: host3 [^()]*\([^()]*not published/);
     expect(await exec('zk1', 'sh', '-c', 'echo srvr | nc localhost 2181')).toContain('has not started yet');
 
-    // The third member hears the other two before they can hear it. Once ZooKeeper has its client port, they never can.
+    // The third member can reach the other two, but they cannot reach it yet. It must not start ZooKeeper, because they
+    // could then no longer read its status on the client port.
     await compose('stop', 'host3');
     await compose('up', '--detach', 'zk3');
     const readLog = () => compose('logs', 'zk3');

@@ -83,7 +83,10 @@ export function createVoteGate(services: StartupServices): Gate {
       services.waiting.info(
         `this member has no data, so it joins without voting until it has synced (${decision.reason})`,
       );
-      return allowStart(observation, { isBootstrapping: false, isBeforeQuorum: decision.isBeforeQuorum });
+      return allowStart(observation, {
+        isBootstrapping: false,
+        isFirstQuorumPending: decision.isFirstQuorumPending,
+      });
     }
     if (decision.kind === 'create') {
       wasBootstrapAllowed = true;
@@ -91,7 +94,7 @@ export function createVoteGate(services: StartupServices): Gate {
       services.waiting.info(
         'this member has no data, and no quorum has any data to sync from, so this member bootstraps an empty database',
       );
-      return allowStart(observation, { isBootstrapping: true, isBeforeQuorum: true });
+      return allowStart(observation, { isBootstrapping: true, isFirstQuorumPending: true });
     }
 
     return awaitConsentToVote(observation, decision, peersOnClientPort, services);
@@ -100,7 +103,7 @@ export function createVoteGate(services: StartupServices): Gate {
 
 function allowStart(
   observation: Observation,
-  decided: Pick<StartupDecision, 'isBootstrapping' | 'isBeforeQuorum'>,
+  decided: Pick<StartupDecision, 'isBootstrapping' | 'isFirstQuorumPending'>,
 ): GateResult {
   const emptyVote = decided.isBootstrapping || !hasNoVote(observation) ? 'yes' : 'no';
   return { kind: 'pass', observed: { ...observation, emptyVote }, decided };
