@@ -175,7 +175,7 @@ autopurge:
   # How many snapshots autopurge keeps. The default is 3.
   # schema: {type: [integer, "null"], minimum: 3}
   snapRetainCount: null
-  # The interval between purges in hours. The default is 24. 0 disables autopurge, and the volume eventually fills up.
+  # The interval between purges in hours. The default is 24. With 0, old files are purged only when the volume is nearly full.
   # schema: {type: [integer, "null"], minimum: 0}
   purgeInterval: null
 # The log level. The default is `INFO`.

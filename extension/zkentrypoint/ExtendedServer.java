@@ -1,14 +1,11 @@
 package zkentrypoint;
 
-import java.io.IOException;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
 import org.apache.zookeeper.server.ExitCode;
-import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
-import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.apache.zookeeper.util.ServiceUtils;
@@ -42,25 +39,6 @@ public final class ExtendedServer extends QuorumPeerMain {
     if (code != ExitCode.UNEXPECTED_ERROR) System.err.println(message);
     ZKAuditProvider.addServerStartFailureAuditLog();
     ServiceUtils.requestSystemExit(code.getValue());
-  }
-
-  /**
-   * Like ZooKeeper's method, but without its purge (DatadirCleanupManager), which trusts any snapshot that looks
-   * complete. The supervisor purges instead (src/storage/io/purge.ts).
-   */
-  @Override
-  protected void initializeAndRun(String[] args) throws ConfigException, IOException, AdminServerException {
-    if (!Boolean.getBoolean("zkentrypoint.supervisorPurges")) {
-      super.initializeAndRun(args);
-      return;
-    }
-    QuorumPeerConfig config = new QuorumPeerConfig();
-    config.parse(args[0]);
-    if (config.isDistributed()) {
-      runFromConfig(config);
-    } else {
-      ZooKeeperServerMain.main(args);
-    }
   }
 
   @Override

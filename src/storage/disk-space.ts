@@ -107,7 +107,7 @@ export function estimateTimeUntilFullMs(samples: readonly FreeSpaceSample[]): nu
 }
 
 /** ZooKeeper always retains at least this many snapshots (PurgeTxnLog.purge). */
-export const MIN_RETAINED_SNAPSHOTS = 3;
+const MIN_RETAINED_SNAPSHOTS = 3;
 
 /**
  * Returns the paths that ZooKeeper's own purge would delete (PurgeTxnLog.purgeOlderSnapshots,

@@ -56,7 +56,7 @@ export interface BackupSourceOptions {
   readonly logWaitMs?: number;
 }
 
-/** The files to put into an archive. They stay open, so they remain readable if ZooKeeper purges them. */
+/** The files to put into an archive. They stay open, so they remain readable if they are purged. */
 export interface BackupSource {
   readonly contents: Pick<
     Manifest,
@@ -98,8 +98,7 @@ export async function openBackupSource(options: BackupSourceOptions): Promise<Ba
     } catch (error) {
       openFiles.closeAll();
       if (errorCode(error) === undefined) throw error;
-      // On ENOENT, select the files again: ZooKeeper's purge has deleted a file since the directory was
-      // listed.
+      // On ENOENT, select the files again: a purge has deleted a file since the directory was listed.
       if (errorCode(error) !== 'ENOENT' || attempt === MAX_ATTEMPTS)
         throw new BackupRefusedError(`the volume cannot be read: ${describeErrno(error)}`);
     }

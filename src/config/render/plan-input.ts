@@ -61,6 +61,8 @@ export interface PlanInput {
    * also records a failed sync.
    */
   readonly isResyncing?: boolean;
+  /** True for the files of `start`, which turn ZooKeeper's own purge off. Those of `render` may be used without the supervisor. */
+  readonly isSupervised?: boolean;
 }
 
 export function createTextFile(path: string, lines: readonly string[], mode = 0o644): RenderedFile {

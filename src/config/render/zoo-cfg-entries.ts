@@ -78,7 +78,9 @@ function buildSettingEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const values = {
     ...settings,
     initLimitTicks: chooseInitLimit(input),
-    purgeIntervalHours: fitPurgeInterval(settings.purgeIntervalHours, input.distribution?.version),
+    purgeIntervalHours: input.isSupervised
+      ? 0
+      : fitPurgeInterval(settings.purgeIntervalHours, input.distribution?.version),
     clientAddress: getPlaintextAddress(settings),
   };
   const isInExtraConfig = (key: string) =>

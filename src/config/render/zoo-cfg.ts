@@ -10,7 +10,8 @@ import type { StartMode } from '../ensemble/start-mode.ts';
 import { MASK } from '../settings/mask.ts';
 import { settingDefinitions } from '../settings/table.ts';
 import { getPlaintextAddress } from '../settings/tls.ts';
-import { createEntries } from './entry.ts';
+import { formatPurgeInterval } from '../settings/types/purge-interval.ts';
+import { createEntries, type ZooCfgEntry } from './entry.ts';
 import { maskConfigValue } from './mask-values.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
 import { formatPropertyLine, RENDERED_FILE_HEADER } from './properties.ts';
@@ -27,9 +28,19 @@ export function renderZooCfgFile(input: PlanInput): RenderedFile {
   const comments = settings.membership === 'dynamic' ? DYNAMIC_MEMBERSHIP_COMMENT : [];
   return createTextFile(
     `${settings.confDir}/zoo.cfg`,
-    [RENDERED_FILE_HEADER, ...comments, ...entries.map(({ key, value }) => formatPropertyLine(key, value))],
+    [RENDERED_FILE_HEADER, ...comments, ...formatEntries(entries, input)],
     holdsSecret ? 0o600 : 0o644,
   );
+}
+
+function formatEntries(entries: readonly ZooCfgEntry[], { settings, isSupervised }: PlanInput): string[] {
+  const hours = settings.purgeIntervalHours;
+  const interval = `${formatPurgeInterval(hours)}${Number.isInteger(hours) ? 'h' : ''}`;
+  const purgeComment = `# zk-entrypoint purges instead of ZooKeeper: ${hours === 0 ? 'only' : `every ${interval}, and`} when disk space is low (ZK_PURGE_INTERVAL).`;
+  return entries.flatMap(({ key, value }) => [
+    ...(isSupervised && key === 'autopurge.purgeInterval' ? [purgeComment] : []),
+    formatPropertyLine(key, value),
+  ]);
 }
 
 /**
@@ -134,11 +145,7 @@ function renderServerConfig(input: PlanInput, serverListPath: string): RenderedF
     ...reconfigEntries,
   ];
   // Only the owner may read the file, because it contains the digest of the super user's password.
-  return createTextFile(
-    getServerConfigPath(input),
-    entries.map(({ key, value }) => formatPropertyLine(key, value)),
-    0o600,
-  );
+  return createTextFile(getServerConfigPath(input), formatEntries(entries, input), 0o600);
 }
 
 /**

@@ -108,9 +108,9 @@ export const configurationCodes = {
   'ZK-PURGE-001': {
     severity: 'warning',
     strict: 'always',
-    title: 'Autopurge is disabled',
+    title: 'The scheduled purge is disabled',
     cause:
-      'With `ZK_PURGE_INTERVAL=0`, ZooKeeper never deletes old snapshots and transaction logs, so they accumulate until the disk is full.',
+      'With `ZK_PURGE_INTERVAL=0`, old snapshots and transaction logs accumulate until disk space is low. The supervisor then purges them anyway, so archive them before that if you need them. A server that runs without the supervisor keeps them until the disk is full.',
     fix: 'Set `ZK_PURGE_INTERVAL` to a number of hours, for example 24.',
   },
   'ZK-SETTING-001': {

@@ -43,7 +43,7 @@ const riskyValueWarnings = {
   },
   'ZK-PURGE-001': {
     riskyValues: { ZK_PURGE_INTERVAL: (value) => Number(value) === 0 },
-    consequence: 'snapshots and transaction logs are kept until the volume is full',
+    consequence: 'old snapshots and transaction logs are purged only when the volume is nearly full',
     remedy: 'set it to a number of hours, for example 24',
   },
   'ZK-TIMING-001': {

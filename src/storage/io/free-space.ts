@@ -8,7 +8,7 @@ import type { DataDirListing, DataDirs, DataFile } from '../data-files.ts';
 import { classifyDiskPressure } from '../disk-space.ts';
 import { type Reach, wasNeverNeeded } from '../reach.ts';
 import { listVolumeAsync, readAllocatedBytes } from './list-data-files.ts';
-import { purgeOldDataFiles } from './purge.ts';
+import { Purge } from './purge.ts';
 import { classifySnapshot } from './read-data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
@@ -42,7 +42,9 @@ export async function reclaimDiskSpace(
   for (const directory of findFullDirectories(volume))
     if (await deleteReserveFile(directory))
       messages.push(`${directory} is full, so its reserve file was deleted to free space`);
-  const purged = await purgeOldDataFiles(volume, retainCount, version);
+  const purge = new Purge(volume, retainCount, version);
+  await purge.verify('for now');
+  const purged = await purge.deleteOldFiles();
   return purged === undefined ? messages : [...messages, describeEarlyPurge(purged)];
 }
 

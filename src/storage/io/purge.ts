@@ -7,7 +7,7 @@ import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile } from '../data-files.ts';
-import { MIN_RETAINED_SNAPSHOTS, selectPurgeableFiles } from '../disk-space.ts';
+import { selectPurgeableFiles } from '../disk-space.ts';
 import { parseEpoch } from '../epochs.ts';
 import { flushSnapshot } from './durable-zxids.ts';
 import { listVolumeAsync, readAllocatedBytes } from './list-data-files.ts';
@@ -16,40 +16,71 @@ import type { LockedVolume } from './volume-lock.ts';
 
 /**
  * Deletes what ZooKeeper's own purge would, but keeps more snapshots than `retainCount` if it takes that to keep an intact
- * one. Returns a description of the deleted files, if there are any.
- * @throws the error of the first failed system call, after deleting the files that it can
+ * one. Verifying a snapshot is slow, so it is a separate step that can run before the space is needed.
  */
-export async function purgeOldDataFiles(
-  volume: LockedVolume,
-  retainCount: number,
-  version: ZooKeeperVersion,
-  signal?: AbortSignal,
-): Promise<string | undefined> {
-  const listing = await listVolumeAsync(volume, version);
-  const completeSnapshots: DataFile[] = [];
-  for (const file of listing.data.snapshots)
-    if (await looksCompleteAsync(listing.data.path, file)) completeSnapshots.push(file);
-  for (const [index, file] of completeSnapshots.entries()) {
-    // The newest snapshot does not count, because a server that starts or leads without new transactions overwrites it in
-    // place (FileTxnSnapLog.save).
-    if (index === 0) continue;
-    const keptCount = Math.max(retainCount, index + 1);
-    const { snapshots, logs } = selectPurgeableFiles(listing, completeSnapshots, keptCount);
-    if (snapshots.length + logs.length === 0) break;
-    if ((await isFromUnfinishedSync(listing.data, file)) || !(await verifyAndFlush(listing.data, file)))
-      continue;
-    let freedBytes = 0;
-    const errors: unknown[] = [];
-    for (const path of [...logs, ...snapshots]) {
-      freedBytes += await readAllocatedBytes(path);
-      // An exiting supervisor may have released the volume lock.
-      if (signal?.aborted) return undefined;
-      await promises.rm(path, { force: true }).catch((error) => errors.push(error));
-    }
-    if (errors.length > 0) throw errors[0];
-    return `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')} (${formatSize(freedBytes)})`;
+export class Purge {
+  readonly #volume: LockedVolume;
+  readonly #retainCount: number;
+  readonly #version: ZooKeeperVersion;
+  /** The fingerprint of the snapshot that was last verified and flushed. */
+  #verified: string | undefined;
+
+  constructor(volume: LockedVolume, retainCount: number, version: ZooKeeperVersion) {
+    this.#volume = volume;
+    this.#retainCount = retainCount;
+    this.#version = version;
   }
-  return undefined;
+
+  /** Verifies and flushes the newest snapshot that can replace older files, now or once there are more snapshots. */
+  async verify(when: 'for now' | 'for later'): Promise<void> {
+    for await (const { data, file, fingerprint, snapshots, logs } of this.#listCandidates()) {
+      if (fingerprint === this.#verified || (when === 'for now' && snapshots.length + logs.length === 0))
+        return;
+      if ((await isFromUnfinishedSync(data, file)) || !(await verifyAndFlush(data, file))) continue;
+      this.#verified = fingerprint;
+      return;
+    }
+  }
+
+  /**
+   * Deletes the files that the verified snapshot replaces. Returns a description of them, if there are any.
+   * @throws the error of the first failed system call, after deleting the files that it can
+   */
+  async deleteOldFiles(signal?: AbortSignal): Promise<string | undefined> {
+    for await (const { fingerprint, snapshots, logs } of this.#listCandidates()) {
+      if (fingerprint !== this.#verified || snapshots.length + logs.length === 0) continue;
+      let freedBytes = 0;
+      const errors: unknown[] = [];
+      for (const path of [...logs, ...snapshots]) {
+        freedBytes += await readAllocatedBytes(path);
+        // An exiting supervisor may have released the volume lock.
+        if (signal?.aborted) return undefined;
+        await promises.rm(path, { force: true }).catch((error) => errors.push(error));
+      }
+      if (errors.length > 0) throw errors[0];
+      return `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')} (${formatSize(freedBytes)})`;
+    }
+    return undefined;
+  }
+
+  /** Lists the complete snapshots, newest first, each with the files that can be deleted if it is intact. */
+  async *#listCandidates() {
+    const listing = await listVolumeAsync(this.#volume, this.#version);
+    const { data } = listing;
+    const completeSnapshots: DataFile[] = [];
+    for (const file of data.snapshots)
+      if (await looksCompleteAsync(data.path, file)) completeSnapshots.push(file);
+    for (const [index, file] of completeSnapshots.entries()) {
+      // The newest snapshot does not count, because a server that starts or leads without new transactions overwrites it
+      // in place (FileTxnSnapLog.save).
+      if (index === 0) continue;
+      const stats = await promises.stat(join(data.path, file.name)).catch(() => undefined);
+      if (stats === undefined) continue;
+      const fingerprint = [file.name, stats.ino, stats.size, stats.ctimeMs].join(' ');
+      const keptCount = Math.max(this.#retainCount, index + 1);
+      yield { data, file, fingerprint, ...selectPurgeableFiles(listing, completeSnapshots, keptCount) };
+    }
+  }
 }
 
 /** A member records the leader's epoch at the end of a sync. Until then, a start would discard the snapshot of that sync. */
@@ -64,19 +95,8 @@ async function isFromUnfinishedSync({ path }: DataDirListing, { zxid }: DataFile
   );
 }
 
-export async function verifyAndFlush(data: DataDirListing, file: DataFile): Promise<boolean> {
+async function verifyAndFlush(data: DataDirListing, file: DataFile): Promise<boolean> {
   const { summarizeSnapshotFile } = await import('./scan-snapshot.ts');
   const isIntact = (await runOptimized(() => summarizeSnapshotFile(data.path, file))) !== undefined;
   return isIntact && flushSnapshot(data, file).catch(() => false);
-}
-
-/**
- * Flushes the snapshots that ZooKeeper's own purge always keeps, and returns those that are complete and on disk. That
- * purge neither verifies nor flushes them (PurgeTxnLog.purge).
- */
-export async function flushRetainedSnapshots(data: DataDirListing): Promise<DataFile[]> {
-  const flushedFiles: DataFile[] = [];
-  for (const file of data.snapshots.slice(0, MIN_RETAINED_SNAPSHOTS))
-    if (await flushSnapshot(data, file).catch(() => false)) flushedFiles.push(file);
-  return flushedFiles;
 }

@@ -34,7 +34,7 @@ import type { BackgroundTasks } from '../tasks/background-tasks.ts';
 import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
-import { makeZooKeeperPurgeSafe, prepareSnapshots } from './prepare-snapshots.ts';
+import { prepareSnapshots } from './prepare-snapshots.ts';
 import { getServerSetup } from './server-setup.ts';
 import { startJvm } from './spawn.ts';
 
@@ -61,11 +61,10 @@ export async function writeStartupFiles(
   const fallbackFinding = await predictFallback(state.observation, snapshots);
   if (fallbackFinding !== undefined) return findingStore.report([fallbackFinding]);
   state.updateObservation({ expectedSnapshotZxid: snapshots.intact?.file.zxid });
-  const mayPurge = await makeZooKeeperPurgeSafe(context, snapshots);
   if (signal.aborted) return;
   cleanUpDataFiles(context);
   cleanUpDynamicConfig(context);
-  for (const result of applyPlan(planStartupFiles(state, mayPurge)))
+  for (const result of applyPlan(planStartupFiles(state)))
     log.write('info', `${result.file.path} ${result.written}`);
   const previousRun = state.volume.stateData?.running;
   if (previousRun !== undefined && wasOomKilled(previousRun, readOomKillBaseline()))
@@ -116,39 +115,16 @@ function cleanUpDynamicConfig({ log, lockedVolume, state }: MemberContext): void
   }
 }
 
-/**
- * Returns the files to write before the JVM starts. The files that were rendered earlier are reused, except in these
- * cases:
- * - The snapshot size has changed.
- * - The member must sync from the leader after a repair or a restore.
- * - The member is a single server that was restored from a backup.
- * - ZooKeeper's own purge could delete the last intact snapshot.
- * - An operator has allowed ZooKeeper to start without a snapshot (snapshot.trust.empty).
- */
-function planStartupFiles(
-  { observation, isResyncing }: MemberState,
-  mayPurge: boolean,
-): ResolvedConfig['plan'] {
-  const { member, usedConsents } = observation;
-  const { plan, input, settings } = member.config;
-  const currentInput = refreshSnapshotBytes(input);
-  const hasSnapshotSizeChanged = currentInput.snapshotBytes !== input.snapshotBytes;
-  const shouldTrustEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
-  const setup = getServerSetup(observation);
-  const serverSettings = mayPurge ? setup.settings : { ...setup.settings, purgeIntervalHours: 0 };
-  if (!shouldTrustEmptySnapshots && !isResyncing && serverSettings === settings && !hasSnapshotSizeChanged)
-    return plan;
+/** Renders the files again, with what only a start knows, such as the current snapshot size or a restore. */
+function planStartupFiles({ observation, isResyncing }: MemberState): ResolvedConfig['plan'] {
   return makePlan({
-    ...currentInput,
-    ...setup,
-    settings: serverSettings,
+    ...refreshSnapshotBytes(observation.member.config.input),
+    ...getServerSetup(observation),
+    isSupervised: true,
     isResyncing,
-    ...(shouldTrustEmptySnapshots ? { trustEmptySnapshots: true } : {}),
+    trustEmptySnapshots: observation.usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots'),
   });
 }
-
-/** Makes the extension leave the purge to the supervisor (ExtendedServer.java). */
-const SUPERVISOR_PURGES_FLAG = '-Dzkentrypoint.supervisorPurges=true';
 
 interface LaunchOptions {
   /**
@@ -173,9 +149,7 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
   const hasExtension = input.extension?.jar !== undefined;
-  const extensionFlags = hasExtension
-    ? [ASK_FLAG, SUPERVISOR_PURGES_FLAG, ...buildTrustedLogFlags(context.state)]
-    : [];
+  const extensionFlags = hasExtension ? [ASK_FLAG, ...buildTrustedLogFlags(context.state)] : [];
   const jvm = startJvm({
     questionHandlers: hasExtension
       ? { quorum: options.questionHandler, storage: fatalErrorMonitor }

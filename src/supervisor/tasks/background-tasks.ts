@@ -144,7 +144,7 @@ export class BackgroundTasks {
     const { state, stateFile } = member;
     const { settings, input } = state.member.config;
     // The disk is monitored from the beginning, because a full volume may be the reason why the server never serves.
-    void this.#monitorDisk(member);
+    this.#monitorDisk(member);
     this.#watchPasswordFiles();
     const stallMonitor = new StallMonitor(member);
     void runner.runPeriodically('stall check', STALL_CHECK_INTERVAL_MS, () => stallMonitor.check());
@@ -220,10 +220,10 @@ export class BackgroundTasks {
     });
   }
 
-  #monitorDisk({ state, log, lockedVolume, signal }: MemberContext): Promise<void> {
+  #monitorDisk({ state, log, lockedVolume, signal }: MemberContext): void {
     const config = state.member.config;
-    const getIntervalMs = () => this.#diskMonitor?.getCheckIntervalMs() ?? 0;
-    return this.#runner.runPeriodically('disk space check', getIntervalMs, async () => {
+    const getIntervalMs = () => this.#diskMonitor?.getCheckIntervalMs() ?? 500;
+    void this.#runner.runPeriodically('disk space check', getIntervalMs, async () => {
       this.#diskMonitor ??= await DiskMonitor.create(config, {
         findingStore: this.#resolution.findingStore,
         log,
@@ -232,6 +232,7 @@ export class BackgroundTasks {
       });
       await this.#diskMonitor.check();
     });
+    void this.#runner.runPeriodically('purge', getIntervalMs, () => this.#diskMonitor?.verifyAndPurge());
   }
 
   async #startReconfigTasks(member: MemberContext): Promise<void> {

@@ -23,7 +23,7 @@ import {
   measureDataFiles,
   readReserveBytes,
 } from '../../storage/io/free-space.ts';
-import { purgeOldDataFiles } from '../../storage/io/purge.ts';
+import { Purge } from '../../storage/io/purge.ts';
 import { countQuarantinedCopies } from '../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 
@@ -40,6 +40,8 @@ interface MonitoredVolume {
    * fills up. Creating it is not retried, because under a disk quota each attempt takes space away from the server.
    */
   hasReserveFailed?: boolean;
+  /** True if space is low, or if the data files take more than a quarter as much as is free. */
+  mayNeedPurge?: boolean;
 }
 
 interface DiskMonitorOptions {
@@ -59,6 +61,7 @@ export class DiskMonitor {
   readonly #config: ResolvedConfig;
   readonly #options: DiskMonitorOptions;
   readonly #volumes: readonly MonitoredVolume[];
+  readonly #purge: Purge;
   #dataFileStats = { snapshots: EMPTY_FILE_STATS, logs: EMPTY_FILE_STATS, setAside: 0 };
   #lastPurgeMs: number | undefined;
   /** Like ZooKeeper's own purge, the first one is due at once (DatadirCleanupManager.start). */
@@ -72,6 +75,11 @@ export class DiskMonitor {
     this.#config = config;
     this.#options = options;
     this.#volumes = volumes;
+    this.#purge = new Purge(
+      options.lockedVolume,
+      config.settings.snapRetainCount,
+      config.distribution.version,
+    );
   }
 
   /** Creates a monitor for the data volume, and for the transaction log volume if that is a separate file system. */
@@ -85,7 +93,7 @@ export class DiskMonitor {
 
   /**
    * Measures the free space of each volume, and frees space where needed. Reports each volume that is still low on
-   * space afterwards. Rejects if a system call fails.
+   * space afterwards. It never waits for a snapshot to be verified. Rejects if a system call fails.
    */
   async check(nowMs = monotonicMs()): Promise<void> {
     await this.#countFiles();
@@ -95,26 +103,21 @@ export class DiskMonitor {
         findings.push(createLowSpaceFinding(volume.directory));
     }
     this.#options.findingStore.recordCheck('disk space', findings, () => findings);
-    await this.#purgeIfDue(nowMs);
   }
 
-  async #purgeIfDue(nowMs: number): Promise<void> {
+  /** Purges if that is due, and keeps a snapshot verified for `check` if space may get low. It can take long. */
+  async verifyAndPurge(nowMs = monotonicMs()): Promise<void> {
+    if (this.#volumes.some(({ mayNeedPurge }) => mayNeedPurge)) await this.#purge.verify('for later');
     const { purgeIntervalHours } = this.#config.settings;
     if (purgeIntervalHours === 0 || nowMs < this.#nextPurgeMs) return;
     this.#nextPurgeMs = nowMs + purgeIntervalHours * HOUR_MS;
-    const purged = await this.#purge();
+    await this.#purge.verify('for now');
+    const purged = await this.#deleteOldFiles();
     if (purged !== undefined) this.#options.log.write('info', `purged ${purged}`);
   }
 
-  async #purge(): Promise<string | undefined> {
-    const { settings, distribution } = this.#config;
-    const { lockedVolume, signal } = this.#options;
-    const purged = await purgeOldDataFiles(
-      lockedVolume,
-      settings.snapRetainCount,
-      distribution.version,
-      signal,
-    );
+  async #deleteOldFiles(): Promise<string | undefined> {
+    const purged = await this.#purge.deleteOldFiles(this.#options.signal);
     if (purged !== undefined) await this.#countFiles();
     return purged;
   }
@@ -166,7 +169,10 @@ export class DiskMonitor {
       this.#options;
     const sample = { atMs, ...(await readFreeSpace(volume.directory)) };
     volume.samples = [...volume.samples, sample].slice(-MAX_FREE_SPACE_SAMPLES);
-    return classifyDiskPressure({ ...sample, snapshotBytes: this.#dataFileStats.snapshots.newestBytes });
+    const { snapshots, logs } = this.#dataFileStats;
+    const pressure = classifyDiskPressure({ ...sample, snapshotBytes: snapshots.newestBytes });
+    volume.mayNeedPurge = pressure !== 'ample' || snapshots.bytes + logs.bytes > sample.freeBytes / 4;
+    return pressure;
   }
 
   /** Frees space on a volume if necessary. Returns false if space is still low afterwards. */
@@ -174,12 +180,11 @@ export class DiskMonitor {
     const { log } = this.#options;
     const { directory } = volume;
     let pressure = await this.#measureDiskPressure(volume, nowMs);
-    // The reserve file goes first, because a purge has to read a whole snapshot before it frees anything.
     if (pressure === 'full' && (await deleteReserveFile(directory))) {
       log.write('warn', `${directory} is nearly full, so its reserve file was deleted to free space`);
       pressure = await this.#measureDiskPressure(volume, nowMs);
     }
-    const purged = pressure === 'ample' ? undefined : await this.#purge();
+    const purged = pressure === 'ample' ? undefined : await this.#deleteOldFiles();
     if (purged !== undefined) {
       log.write('info', describeEarlyPurge(purged));
       this.#lastPurgeMs = Date.now();
@@ -225,7 +230,7 @@ function createLowSpaceFinding(directory: string): Finding {
   return createFinding('ZK-SPACE-005', {
     subject: directory,
     problem:
-      'the volume is low on free space or inodes, even after purging old snapshots and transaction logs',
+      'the volume is low on free space or inodes, and no more snapshots or transaction logs can be purged yet',
     remedy:
       'expand the volume, or delete files that ZooKeeper does not need, such as those in zk-entrypoint.set-aside, but keep before-restore-* if you may want to undo a restore (a member stops when its volume is full, and starts again when there is space)',
   });

@@ -7,7 +7,6 @@ import type { DataDirListing, VolumeListing } from '../../storage/data-files.ts'
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { flushSnapshot, LogFollower } from '../../storage/io/durable-zxids.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
-import { flushRetainedSnapshots } from '../../storage/io/purge.ts';
 import { looksCompleteAsync } from '../../storage/io/read-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { compactZxids, coversZxid, formatReach, type Reach, readReach } from '../../storage/reach.ts';
@@ -36,7 +35,7 @@ export class ReachRecorder {
   #committedZxid: bigint | undefined;
   #isStandalone = false;
   #syncCount = 0;
-  #lastFlush: { readonly name: string; readonly hasLog: boolean } | undefined;
+  #firstSnapshot: 'unflushed' | 'flushed' | 'final' = 'unflushed';
   #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
 
   constructor(context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>) {
@@ -52,7 +51,7 @@ export class ReachRecorder {
     const { data, log } = await this.#listVolume();
     const fileNames = [...data.snapshots, ...log.logs].map(({ name }) => name).join();
     const hasSameFiles = fileNames === this.#lastRecord.fileNames;
-    await this.#flushNewSnapshots({ data, log });
+    await this.#flushFirstSnapshot({ data, log });
     if (hasSameFiles && monotonicMs() - this.#lastRecord.atMs < RECORD_INTERVAL_MS) return;
     const syncCount = this.#syncCount;
     const committedZxid = await this.#queryCommittedZxid();
@@ -74,17 +73,14 @@ export class ReachRecorder {
 
   /**
    * A volume needs one snapshot on disk, and ZooKeeper does not flush the first. Until there is a log, each new leader
-   * rewrites it in place (ZooKeeperServer.loadData). Without the extension, ZooKeeper may also purge at any time, so each
-   * later one is flushed too. A snapshot is finished when the next one appears.
+   * rewrites it in place (ZooKeeperServer.loadData).
    */
-  async #flushNewSnapshots({ data, log }: VolumeListing): Promise<void> {
-    const name = data.snapshots[0]?.name;
-    if (name === undefined) return;
-    const current = { name, hasLog: log.logs.length > 0 };
-    if (isDeepStrictEqual(current, this.#lastFlush)) return;
-    if (this.#lastFlush?.hasLog && isExtensionActive(this.#context.state.observation)) return;
-    const flushedFiles = await flushRetainedSnapshots(data);
-    if (flushedFiles.length > 0) this.#lastFlush = current;
+  async #flushFirstSnapshot({ data, log }: VolumeListing): Promise<void> {
+    const state = log.logs.length > 0 ? 'final' : 'flushed';
+    if (this.#firstSnapshot === state) return;
+    // The server may be writing the newest one.
+    for (const file of data.snapshots.slice(0, 2))
+      if (await flushSnapshot(data, file).catch(() => false)) this.#firstSnapshot = state;
   }
 
   /** Remembers a zxid that the server has seen committed, for the next record. */

@@ -1,12 +1,19 @@
 /** A snapshot or transaction log is deleted only when a newer snapshot has been verified and flushed to disk. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { cutPower, read, stop, write } from '../../support/local-ensemble/member-actions.ts';
+import {
+  cutPower,
+  openMemberSession,
+  read,
+  stop,
+  write,
+} from '../../support/local-ensemble/member-actions.ts';
 import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
@@ -62,7 +69,50 @@ it.runIf(process.getuid?.() === 0)('a single server survives four restarts and a
   member.start();
   expect(await startsServing(member), member.readLogTail()).toBe(true);
   for (const restart of [0, 3]) expect(await read(member, `/before-${restart}`)).toBe('kept');
+  expect(member.readLog()).toContain('Purge task is not scheduled');
+  expect(member.readLog()).not.toContain('Purge task started');
+  expect(readFileSync(join(member.directory, 'conf/zoo.cfg'), 'utf8')).toMatch(
+    /^# zk-entrypoint purges instead of ZooKeeper: every 24h, .*\nautopurge.purgeInterval=0$/m,
+  );
 });
+
+it.runIf(process.getuid?.() === 0)(
+  'space is freed in time even if verifying a snapshot is slow',
+  async () => {
+    const ensemble = await createLocalEnsemble({
+      size: 1,
+      launch(spec) {
+        const { file, args, env } = createEntrypointLaunch({
+          ZK_DATA_DIR: join(spec.directory, 'volume/data'),
+          ZK_DATA_LOG_DIR: join(spec.directory, 'volume/log'),
+          ZK_EXTRA_CONFIG: 'snapCount=50',
+        })(spec);
+        const slowReads = new URL('../../support/slow-snapshot-reads.mjs', import.meta.url);
+        return { file: process.execPath, args: [`--import=${slowReads}`, '--', file, ...args], env };
+      },
+    });
+    const [member] = ensemble.members;
+    const volumePath = join(member.directory, 'volume');
+    mkdirSync(volumePath);
+    runSystemCommand('mount', '-t', 'tmpfs', '-o', 'size=128m', 'tmpfs', volumePath);
+    onTestFinished(async () => {
+      runSystemCommand('umount', '-l', volumePath);
+      await ensemble.close();
+    });
+    member.start();
+    await waitForServingMembers(member);
+    await write(member, '/data', '');
+
+    // At up to 7 MB/s, the last tenth of the volume fills faster than a snapshot is verified.
+    const session = await openMemberSession(member);
+    for (let count = 0; count < 1_500; count += 1) {
+      const [result] = await Promise.all([session.set('/data', 'x'.repeat(100_000)), setTimeout(15)]);
+      expect(result.kind, result.kind === 'done' ? '' : member.readLogTail()).toBe('done');
+    }
+    await session.close();
+    expect(member.readLog()).toContain('disk space is low: purged');
+  },
+);
 
 describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('a leader with the extension', () => {
   /** Writes until the server has finished that many more snapshots. */

@@ -138,7 +138,7 @@ export const storageSettings = {
   }),
   purgeIntervalHours: defineSetting('ZK_PURGE_INTERVAL', purgeInterval, 24, {
     description:
-      'How often old snapshots and transaction logs are purged. 0 disables purging, which eventually fills the volume. In zoo.cfg, the interval is rounded up to whole hours before ZooKeeper 3.10, and limited to 596 hours from 3.10 on.',
+      'How often old snapshots and transaction logs are purged. With 0, they are purged only when disk space is low. The supervisor purges, so `start` writes 0 to zoo.cfg. `render` writes the interval, rounded up to whole hours before ZooKeeper 3.10, and limited to 596 hours from 3.10 on.',
     zooCfg: { 'autopurge.purgeInterval': formatPurgeInterval },
   }),
 };

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { purgeOldDataFiles } from '../../../../src/storage/io/purge.ts';
+import { Purge } from '../../../../src/storage/io/purge.ts';
 import { hasFeature } from '../../../../src/zookeeper/features.ts';
 import { encodeSnapshot } from '../../../support/data-files.ts';
 import { lockVolume } from '../../../support/locked-volume.ts';
@@ -54,11 +54,13 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
     // At startup, zk-entrypoint renames unusable snapshots. Both purges must delete such a file.
     for (const directory of intactCount >= 3 ? [entrypointDir, zooKeeperDir] : [])
       writeFileSync(join(directory, 'version-2/snapshot.unusable.5'), '');
-    await purgeOldDataFiles(
+    const purge = new Purge(
       await lockVolume({ dataDir: entrypointDir, dataLogDir: entrypointDir }),
       keep,
       release,
     );
+    await purge.verify('for now');
+    await purge.deleteOldFiles();
     const java = [
       '-cp',
       `${getTestZooKeeperHome()}/lib/*:${getTestZooKeeperHome()}/*`,

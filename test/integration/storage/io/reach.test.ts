@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import { flushSnapshot, LogFollower } from '../../../../src/storage/io/durable-zxids.ts';
 import { listDataDir } from '../../../../src/storage/io/list-data-files.ts';
-import { purgeOldDataFiles } from '../../../../src/storage/io/purge.ts';
+import { Purge } from '../../../../src/storage/io/purge.ts';
 import { compactZxids, formatReach, type Reach, readReach } from '../../../../src/storage/reach.ts';
 import { isLostEnd } from '../../../../src/storage/snapshot-findings.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../../src/zookeeper/version.ts';
@@ -152,7 +152,9 @@ describe.each(['.gz', '.snappy'] as const)('an early purge of %s snapshots', (co
     const directories = createVolume(
       Object.fromEntries(snapshots.map((bytes, index) => [`snapshot.${index + 1}${compression}`, bytes])),
     );
-    await purgeOldDataFiles(await lockVolume(directories), 3, VERSION);
+    const purge = new Purge(await lockVolume(directories), 3, VERSION);
+    await purge.verify('for now');
+    await purge.deleteOldFiles();
     expect(readdirSync(`${directories.dataDir}/version-2`).includes(`snapshot.1${compression}`)).toBe(isKept);
   });
 });

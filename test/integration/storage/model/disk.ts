@@ -23,8 +23,6 @@ export interface ModelFile {
 
 export type Damage = 'emptied' | 'cut' | 'flipped bit' | 'removed';
 
-const RETAINED_SNAPSHOTS = 3;
-
 export class Disk {
   readonly path: string;
   readonly #compression: Compression;
@@ -99,18 +97,6 @@ export class Disk {
     const deleted = this.#files.filter(({ name }) => !existsSync(join(this.path, name)));
     this.#files = this.#files.filter((file) => !deleted.includes(file));
     return deleted;
-  }
-
-  /** ZooKeeper's own purge (PurgeTxnLog.purge), which trusts every snapshot that looks complete. */
-  purgeLikeZooKeeper(): void {
-    const oldest = this.snapshots
-      .filter(({ looksComplete }) => looksComplete)
-      .slice(0, RETAINED_SNAPSHOTS)
-      .at(-1);
-    if (oldest === undefined) return;
-    const firstLog = this.logs.find(({ zxid }) => zxid <= oldest.zxid);
-    for (const file of this.#files)
-      if (file.zxid < oldest.zxid && file !== firstLog) rmSync(join(this.path, file.name));
   }
 
   /** Returns what ZooKeeper would load: the newest readable snapshot, and whatever the logs have after it. */

@@ -1,6 +1,6 @@
 /**
  * Generates histories of one volume, and checks three rules after each step:
- * - A snapshot or log is deleted only when a newer snapshot is intact and flushed.
+ * - A snapshot or log is deleted only when a newer snapshot is intact and flushed, and no remaining snapshot needs it.
  * - A server that starts has every write that it has acknowledged.
  * - A volume that lacks nothing is accepted.
  */
@@ -33,7 +33,7 @@ async function createRunner() {
     await listener[Symbol.asyncDispose]();
   });
   let count = 0;
-  return async (kind: ServerKind, steps: readonly Step[]): Promise<string> => {
+  const run = async (kind: ServerKind, steps: readonly Step[]): Promise<string> => {
     count += 1;
     const volume = join(directory, `${count}`);
     server = await ModelServer.create(kind, volume, listener.port);
@@ -47,21 +47,25 @@ async function createRunner() {
     } finally {
       rmSync(volume, { recursive: true });
       sync.mockClear();
+      run.purgeCount += server.purgeCount;
     }
   };
+  run.purgeCount = 0;
+  return run;
 }
 
 const often = (weight: number, ...steps: Step[]) => ({ weight, arbitrary: fc.constantFrom(...steps) });
 
 const anyStep = fc.oneof(
   often(6, { is: 'write' }),
-  often(6, { is: 'snapshot' }),
+  often(7, { is: 'snapshot' }, { is: 'late snapshot' }),
   often(3, { is: 'poll' }),
   often(3, { is: 'restart' }),
   often(1, { is: 'writeback' }),
   often(2, { is: 'SNAP sync' }),
   often(2, { is: 'election', leads: true }, { is: 'election', leads: false }),
-  often(3, { is: 'supervisor purge' }, { is: 'ZooKeeper purge' }),
+  often(4, { is: 'scheduled purge' }),
+  often(4, { is: 'verification' }, { is: 'early purge' }),
   often(3, { is: 'kill', during: 'a snapshot' }),
   often(3, { is: 'kill', during: 'a write' }, { is: 'kill', during: 'nothing' }),
   often(2, { is: 'power loss', leaves: 'emptied' }, { is: 'power loss', leaves: 'cut' }),
@@ -75,24 +79,42 @@ const anyStep = fc.oneof(
 
 const repeat = (count: number, ...steps: Step[]): Step[] => Array.from({ length: count }, () => steps).flat();
 
+/** A purge needs more than three snapshots to delete anything. */
+const SEVERAL_SNAPSHOTS = repeat(2, { is: 'late snapshot' }, { is: 'write' }, { is: 'snapshot' });
+
 describe.each<ServerKind['mode']>(['standalone', 'member', 'member with the extension'])('a %s', (mode) => {
   it.each(['', '.gz'] as const)('keeps the rules in any history of snapshot%s files', async (compression) => {
     const run = await createRunner();
     const outcomes = new Set<string>();
     await fc.assert(
       fc.asyncProperty(fc.array(anyStep, { maxLength: 20, size: 'max' }), async (steps) => {
-        outcomes.add(await run({ mode, compression }, steps));
+        outcomes.add(await run({ mode, compression }, [...SEVERAL_SNAPSHOTS, ...steps]));
       }),
       { numRuns: HISTORIES },
     );
     expect(outcomes).toContain('serving');
     expect(outcomes.size).toBeGreaterThan(1);
+    expect(run.purgeCount).toBeGreaterThan(HISTORIES / 3);
   });
 
   it.each<[string, Step[]]>([
     [
       'four quick restarts and a power loss',
       [...repeat(4, { is: 'snapshot' }, { is: 'restart' }), { is: 'power loss', leaves: 'emptied' }],
+    ],
+    [
+      'a purge and a power loss',
+      [...SEVERAL_SNAPSHOTS, { is: 'scheduled purge' }, { is: 'power loss', leaves: 'emptied' }],
+    ],
+    [
+      'a purge behind two corrupt snapshots, and the loss of the newest',
+      [
+        ...SEVERAL_SNAPSHOTS,
+        { is: 'restart' },
+        { is: 'damaged snapshots', positions: [1, 2], damage: 'flipped bit' },
+        { is: 'scheduled purge' },
+        { is: 'damaged snapshots', positions: [0], damage: 'flipped bit' },
+      ],
     ],
     ['three kills during snapshots', repeat(3, { is: 'kill', during: 'a snapshot' })],
     [

@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Finding, hasErrors } from '../../../../src/findings/finding.ts';
-import { purgeOldDataFiles } from '../../../../src/storage/io/purge.ts';
+import { Purge } from '../../../../src/storage/io/purge.ts';
 import { checkTruncatedSnapshots } from '../../../../src/storage/snapshot-findings.ts';
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import { writeStartupFiles } from '../../../../src/supervisor/jvm/launch.ts';
@@ -27,7 +27,10 @@ export type Step =
   | { readonly is: 'write' | 'snapshot' | 'SNAP sync' | 'restart' | 'writeback' }
   /** The supervisor looks at the volume, as it does once a second. */
   | { readonly is: 'poll' }
-  | { readonly is: 'supervisor purge' | 'ZooKeeper purge' }
+  /** A busy server has already written to the next log when it begins the snapshot. */
+  | { readonly is: 'late snapshot' }
+  /** An early purge relies on the last verification, however much has happened since. */
+  | { readonly is: 'scheduled purge' | 'verification' | 'early purge' }
   | { readonly is: 'election'; readonly leads: boolean }
   | { readonly is: 'kill'; readonly during: 'nothing' | 'a write' | 'a snapshot' }
   | { readonly is: 'power loss'; readonly leaves: 'emptied' | 'cut' }
@@ -40,9 +43,11 @@ export class Refusal extends Error {}
 
 export class ModelServer {
   readonly disk: Disk;
+  /** How many purges have deleted a file. */
+  purgeCount = 0;
   readonly #kind: ServerKind;
   readonly #member: MemberDescription;
-  #run: { context: MemberContext; recorder: ReachRecorder; purges: boolean } | undefined;
+  #run: { context: MemberContext; recorder: ReachRecorder; purge: Purge } | undefined;
   #epoch = 0;
   /** Every write that this server has acknowledged, to a client or to its leader. */
   #acknowledged: Txn[] = [];
@@ -92,6 +97,10 @@ export class ModelServer {
         return this.#write();
       case 'snapshot':
         return void this.#writeAndSnapshot();
+      case 'late snapshot':
+        this.#openLog = [];
+        this.#write();
+        return void this.#snapshot();
       case 'writeback':
         return disk.flush();
       case 'election':
@@ -100,15 +109,13 @@ export class ModelServer {
         return this.#receiveSnapshot();
       case 'poll':
         return this.#poll();
-      case 'supervisor purge': {
-        const { settings, distribution } = this.#member.config;
-        await purgeOldDataFiles(settings as never, settings.snapRetainCount, distribution.version);
-        return this.#checkDeletions();
-      }
-      case 'ZooKeeper purge':
-        // The second before the supervisor's next look is a documented window.
-        await this.#poll();
-        if (this.#run?.purges && this.#kind.mode !== 'member with the extension') disk.purgeLikeZooKeeper();
+      case 'verification':
+        return this.#run?.purge.verify('for later');
+      case 'scheduled purge':
+        await this.#run?.purge.verify('for now');
+        return this.apply({ is: 'early purge' });
+      case 'early purge':
+        if (await this.#run?.purge.deleteOldFiles()) this.purgeCount += 1;
         return this.#checkDeletions();
       case 'restart':
         await this.#stop();
@@ -206,8 +213,6 @@ export class ModelServer {
       if (isComplete && !isDocumented) throw new Error(`a complete volume was refused: ${refusal}`);
       throw new Refusal(refusal);
     }
-    if (this.#run?.purges) this.disk.purgeLikeZooKeeper();
-    this.#checkDeletions();
     if (base === undefined) throw new Refusal('ZooKeeper finds no valid snapshot');
     const missing = this.#listMissing().map((zxid) => zxid.toString(16));
     if (missing.length > 0) throw new Error(`the server has started without ${missing}`);
@@ -234,9 +239,10 @@ export class ModelServer {
     if (!hasErrors(findings)) await writeStartupFiles(context, findingStore as never, {} as never);
     if (hasErrors(findings)) return findings[0]?.problem;
     this.#checkDeletions();
-    // Even a server with the extension purges like this if the extension fails to load.
-    const purges = !readFileSync(join(settings.confDir, 'zoo.cfg'), 'utf8').includes('purgeInterval=0');
-    this.#run = { context, recorder: new ReachRecorder(context), purges };
+    if (!readFileSync(join(settings.confDir, 'zoo.cfg'), 'utf8').includes('\nautopurge.purgeInterval=0\n'))
+      throw new Error("ZooKeeper's own purge is on");
+    const purge = new Purge(context.lockedVolume, settings.snapRetainCount, distribution.version);
+    this.#run = { context, recorder: new ReachRecorder(context), purge };
     return undefined;
   }
 
@@ -254,11 +260,15 @@ export class ModelServer {
     return this.#acknowledged.map(({ zxid }) => zxid).filter((zxid) => !loaded.has(zxid));
   }
 
-  /** A snapshot or log is deleted only when a newer snapshot is intact and flushed. */
+  /** A file is deleted only if a snapshot replaces it that is intact, flushed, and not the next to be overwritten. */
   #checkDeletions(): void {
-    for (const { name, zxid } of this.disk.refresh()) {
-      const isReplaced = this.disk.snapshots.some((file) => file.zxid > zxid && file.txns && file.isFlushed);
-      if (!isReplaced) throw new Error(`${name} was deleted, but no newer snapshot is intact and flushed`);
+    for (const { name, zxid, txns } of this.disk.refresh()) {
+      const older = this.disk.snapshots.filter(({ looksComplete }) => looksComplete).slice(1);
+      if (!older.some((file) => file.zxid > zxid && file.txns && file.isFlushed))
+        throw new Error(`${name} was deleted, but no newer snapshot is intact, flushed and final`);
+      const lastZxid = txns?.at(-1)?.zxid ?? 0n;
+      if (name.startsWith('log.') && older.some((file) => file.zxid < lastZxid))
+        throw new Error(`${name} was deleted, but a remaining snapshot needs it`);
     }
   }
 }

@@ -3,10 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { listDataDir } from '../../../../src/storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot } from '../../../../src/storage/io/read-data-files.ts';
 import { estimateSnapshotBytes } from '../../../../src/storage/io/snapshot-sizes.ts';
-import {
-  makeZooKeeperPurgeSafe,
-  prepareSnapshots,
-} from '../../../../src/supervisor/jvm/prepare-snapshots.ts';
+import { prepareSnapshots } from '../../../../src/supervisor/jvm/prepare-snapshots.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { readVolumeState } from '../../../../src/supervisor/observation.ts';
 import { verifyMemberSnapshots } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
@@ -46,11 +43,6 @@ async function createVolume(files: Record<string, Buffer>, version = '3.9.7') {
     directories,
     path,
     read: () => readVolumeState(member),
-    async mayPurge() {
-      const state = new MemberState(createObservation(member, readVolumeState(member)));
-      const snapshots = await verifyMemberSnapshots(state.observation);
-      return makeZooKeeperPurgeSafe({ log: { write() {} }, state } as never, snapshots);
-    },
     /** Returns the file names afterwards. */
     async prepare() {
       const state = new MemberState(
@@ -102,25 +94,6 @@ it('every corrupt snapshot that ZooKeeper could try first is renamed', async () 
   });
   expect(await volume.prepare()).toEqual(['snapshot.5', 'snapshot.5.gz.corrupt', 'snapshot.6.corrupt.gz']);
 });
-
-it.each([
-  ['is empty', Buffer.alloc(0), false],
-  ['has only a header', encodeLog([]), false],
-  ['has half a transaction', encodeLog(buildTxns(1, 10, 10)).subarray(0, 40), false],
-  ['has a transaction', encodeLog(buildTxns(1, 10, 10)), true],
-])(
-  'ZooKeeper may keep a single intact snapshot only if the start will not overwrite it (the next log %s)',
-  async (_case, log, isSafe) => {
-    const volume = await createVolume({
-      ...OLDER,
-      'snapshot.100000004': CORRUPT,
-      'snapshot.100000006': CORRUPT,
-      [NEWEST]: INTACT,
-      'log.10000000a': log,
-    });
-    expect(await volume.mayPurge()).toBe(isSafe);
-  },
-);
 
 it('the logs must still reach a renamed snapshot', async () => {
   const volume = await createVolume({

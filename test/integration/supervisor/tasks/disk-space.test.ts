@@ -36,11 +36,16 @@ async function createMonitor(sizeMib = 1_000, purgeInterval = '0') {
     log: { write: () => undefined },
     readFreeSpace: async () => ({ freeBytes, sizeBytes: sizeMib * MIB }),
   });
-  const checkWithFreeSpace = (freeMib: number, atMs = 0) => {
+  const measure = (freeMib: number, atMs = 0) => {
     freeBytes = freeMib * MIB;
     return monitor.check(atMs);
   };
+  const checkWithFreeSpace = async (freeMib: number, atMs = 0) => {
+    await measure(freeMib, atMs);
+    await monitor.verifyAndPurge(atMs);
+  };
   return {
+    measure,
     checkWithFreeSpace,
     reportedCodes,
     findingStore,
@@ -92,7 +97,7 @@ it.each([
 ])('when disk space is low, the purge keeps %s', async (_kept, states, oldestKept) => {
   const { checkWithFreeSpace, snapshotDir } = await createMonitor();
   writeSnapshots(snapshotDir, states);
-  await checkWithFreeSpace(90);
+  for (const _round of ['verifies', 'deletes']) await checkWithFreeSpace(90);
   const kept = [1, 2, 3, 4, 5].filter((zxid) => zxid >= oldestKept);
   expect(readdirSync(snapshotDir).toSorted()).toEqual(kept.map((zxid) => `snapshot.${zxid}`));
 });
@@ -114,11 +119,26 @@ it.each([
   expect(monitor.getResourceUsage().lastPurgeMs).toBeUndefined();
 });
 
+it.each([
+  ['deletes at once what a snapshot replaces that was verified in advance', false, 2],
+  ['does not rely on that snapshot if it has changed since', true, 1],
+])('when space gets low, the check %s', async (_result, isChanged, oldestKept) => {
+  const { checkWithFreeSpace, measure, snapshotDir } = await createMonitor(100);
+  writeSnapshots(snapshotDir, 'III');
+  writeFileSync(join(snapshotDir, 'log.9'), Buffer.alloc(20 * MIB, 1));
+  await checkWithFreeSpace(70);
+  for (const zxid of [4, 5]) writeFileSync(join(snapshotDir, `snapshot.${zxid}`), INTACT);
+  if (isChanged) writeFileSync(join(snapshotDir, 'snapshot.2'), SNAPSHOTS['C'] as Buffer);
+  await measure(9);
+  expect(readdirSync(snapshotDir).toSorted()[1]).toBe(`snapshot.${oldestKept}`);
+});
+
 it('an entry that cannot be deleted keeps neither the other files nor the reserve file from being deleted', async () => {
   const { checkWithFreeSpace, snapshotDir, reserve } = await createMonitor();
   writeSnapshots(snapshotDir, 'IIIII');
   mkdirSync(join(snapshotDir, 'snapshot.2.saved'));
   rmSync(join(snapshotDir, 'snapshot.2'));
+  await checkWithFreeSpace(90);
   writeFileSync(reserve, 'x');
   await expect(checkWithFreeSpace(5)).rejects.toThrow('snapshot.2.saved');
   expect([existsSync(join(snapshotDir, 'snapshot.1')), existsSync(reserve)]).toEqual([false, false]);
@@ -135,7 +155,7 @@ it.each([
     for (const counter of [1, 2, 3]) writeFileSync(join(snapshotDir, `snapshot.20000000${counter}`), INTACT);
     writeFileSync(join(snapshotDir, 'acceptedEpoch'), '2');
     writeFileSync(join(snapshotDir, 'currentEpoch'), currentEpoch);
-    await checkWithFreeSpace(90);
+    for (const _round of ['verifies', 'deletes']) await checkWithFreeSpace(90);
     expect(
       readdirSync(snapshotDir)
         .filter((name) => name.startsWith('snapshot'))
