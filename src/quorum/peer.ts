@@ -49,7 +49,7 @@ export interface Peer {
   readonly isTimedOut?: true;
   /** True if the peer's client port responds, but connections to its health port time out, as with a firewall. */
   readonly isHealthPortBlocked?: true;
-  /** True if the peer's supervisor responded on the client port, because its health port is unreachable. */
+  /** True if the peer last reported its status on the client port, where nothing responds while its JVM starts. */
   readonly isOnClientPort?: boolean;
   /**
    * Set if the peer's response was signed with an unknown key (`wrong`) or was not signed (`none`). Absent if

@@ -33,6 +33,8 @@ const StartupVotersSchema = v.object({
   syncedAfter: v.optional(HexZxidSchema),
   /** The snapshot from which `reached` has been recorded without a break. Absent in state files of earlier versions. */
   recordedFrom: v.optional(HexZxidSchema),
+  /** True if the member decided to bootstrap the ensemble after all these voters had reported their volumes. */
+  isBootstrap: v.optional(v.boolean()),
   /** The peer with other data that this member has waited for since that start (quorum/second-quorum.ts). */
   rivalId: v.optional(ServerIdSchema),
 });

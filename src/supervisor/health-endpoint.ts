@@ -166,7 +166,7 @@ export class HealthEndpoint {
         hasNoEnsembleData(state.volume) &&
         detectPlatform() !== 'kubernetes'
       )
-        this.#standIn = await startClientPortStandIn(member, this.#sources.waiting, this.#handleRequest);
+        this.#standIn = await startClientPortStandIn(state.member.config.settings, this.#handleRequest);
     }
     return attempts.flatMap(({ findings }) => findings);
   }

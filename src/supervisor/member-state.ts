@@ -7,8 +7,6 @@ import type { MemberDescription, Observation, VolumeState } from './observation.
 export interface StartupDecision {
   /** True if the server starts with an empty database and may vote, instead of syncing from a leader first. */
   readonly isBootstrapping: boolean;
-  /** True if this member has the status of all voters, and the first quorum has yet to form. */
-  readonly isFirstQuorumPending?: true | undefined;
   /** True if the committed configuration already included this member during the lifetime of this pod. */
   readonly wasMember: boolean;
   /**

@@ -97,6 +97,21 @@ export class StateFileWriter {
   }
 
   /**
+   * Records the decision to bootstrap. Call this method before /status shows the decision.
+   * @throws WriteFailure
+   */
+  recordBootstrap(): void {
+    const { observation, decision } = this.#state;
+    if (this.#scope.signal.aborted) return;
+    // The consents and the running server are recorded when it starts.
+    const record = createStartRecord(
+      { ...observation, usedConsents: [] },
+      { ...decision, isBootstrapping: true },
+    );
+    this.#writeSync({ ...record, running: observation.volume.stateData?.running });
+  }
+
+  /**
    * Records that the server is about to start. For a bootstrap, it also writes ZooKeeper's `initialize` marker file.
    * @throws WriteFailure
    */
@@ -212,6 +227,8 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       voters: member.voters,
       epoch: volume.epoch,
       hosts: hostsByVoterId,
+      ...(decision.isBootstrapping &&
+        !usedConsents.some(({ kind }) => kind === 'empty-volume') && { isBootstrap: true }),
       recordedFrom: recordedFrom.toString(16),
       ...(syncedAfter !== undefined && { syncedAfter }),
     },

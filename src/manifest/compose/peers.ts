@@ -1,7 +1,5 @@
 import { listVotingMembers, type Member } from '../../config/ensemble/member.ts';
-import { DEFAULT_HEALTH_PORT, getFallbackHealthPort } from '../../config/health-port.ts';
-import { getPlaintextAddress } from '../../config/settings/tls.ts';
-import { isLoopback } from '../../config/settings/types/hosts.ts';
+import { DEFAULT_HEALTH_PORT, getFallbackHealthPort, needsHealthPort } from '../../config/health-port.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import {
   entriesAt,
@@ -70,7 +68,7 @@ export function* checkPeerConnectivity(
       problem: `${problem}, so a new ensemble would never start`,
       remedy,
     });
-  const { healthPort, healthAddress, peerKey, clientPort } = resolution.settings;
+  const { healthPort, healthAddress, clientPort } = resolution.settings;
   const { self: localMember } = ensemble;
   // Collect the client port at which each peer in this file expects to reach this member. If all peers run on other
   // hosts, their settings are unknown, and are assumed to equal this member's.
@@ -79,10 +77,7 @@ export function* checkPeerConnectivity(
       peer.pod.ensemble?.members.find(({ id }) => id === localMember.id)?.clientPort ??
       peer.pod.resolution.settings.clientPort,
   );
-  const reportsStatusOnClientPort =
-    healthPort > 0 &&
-    (healthAddress ?? peerKey) === undefined &&
-    !isLoopback(getPlaintextAddress(resolution.settings) ?? '');
+  const reportsStatusOnClientPort = !needsHealthPort(resolution.settings);
 
   if (usesHostNetwork(tree)) {
     const hostNetworkPeers = peers.filter((peer) => usesHostNetwork(peer.tree));

@@ -226,7 +226,7 @@ const WAIT_MESSAGES = {
     problem:
       'this member has no data and waits until all members have responded, because one of them may have a committed configuration',
     remedy:
-      'start all initial members (ZK_REPLICAS or ZK_ENSEMBLE); if only other members are missing and they are gone for good, restart this member; if the others still run another image, set ZK_MEMBERSHIP=static (membership: static in the chart) until the rollout has finished',
+      "start all initial members (ZK_REPLICAS or ZK_ENSEMBLE), which must be able to reach each other's health port; if only other members are missing and they are gone for good, restart this member; if the others still run another image, set ZK_MEMBERSHIP=static (membership: static in the chart) until the rollout has finished",
   },
   'single-server-data': {
     problem:

@@ -1,4 +1,3 @@
-import { quorumSize } from '../../config/ensemble/member.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { describeMissingStatus, type Peer } from '../peer.ts';
 import { chooseBootstrapVoters, sameVoters, type VoterSet } from '../voter-sets.ts';
@@ -20,13 +19,17 @@ export interface BootstrapInput extends Pick<VoterChangeInput, 'myid' | 'voters'
    * are empty now.
    */
   readonly isRestoring?: boolean;
+  /** True if the volume records this member's decision to bootstrap the ensemble with these voters. */
+  readonly isBootstrapRecorded?: boolean;
+  /** True if the peers may be unable to query this member once ZooKeeper has taken over the client port. */
+  readonly isStatusOnClientPort?: boolean;
 }
 
 export type BootstrapDecision =
   /** Start without voting, and sync the data from the leader. */
-  | { readonly kind: 'join'; readonly reason: string; readonly isFirstQuorumPending?: true }
-  /** Start and vote with empty data, because the first quorum cannot form without this member. */
-  | { readonly kind: 'create' }
+  | { readonly kind: 'join'; readonly reason: string }
+  /** Vote with empty data, because the first quorum needs this member. Record that, even if it may not start yet. */
+  | { readonly kind: 'create'; readonly mayStart: boolean }
   /** Do not start yet. `hasLostData` is true if the state file shows that this member had data before. */
   | { readonly kind: 'wait'; readonly hasLostData: boolean; readonly message: string };
 
@@ -44,7 +47,8 @@ const NO_RESTORED_DATA_MESSAGE =
  * - No volume shows that this member had data before.
  * - The first quorum cannot form without this member.
  *
- * The result depends only on the contents of the volumes, not on the order in which the members start.
+ * A member whose status ends with the start of its JVM starts only after the voters of the first quorum have decided.
+ * They record the decision, so they do not need that status again, even after a restart.
  */
 export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   const { myid, voters, peers, hasNoVote = false } = input;
@@ -63,9 +67,12 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   if (input.isRestoring && areAllVotersConfirmed && !anyPeerHasData)
     return { kind: 'wait', hasLostData, message: NO_RESTORED_DATA_MESSAGE };
   const bootstrapVoters = areAllVotersConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
-  if (bootstrapVoters.includes(myid)) return { kind: 'create' };
-  if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid))
-    return { kind: 'join', reason: 'the other members form the quorum', isFirstQuorumPending: true };
+  const firstQuorum = [...bootstrapVoters, ...votersWithData];
+  const isUndecided = (peer: Peer) => firstQuorum.includes(peer.member.id) && !hasDecided(peer);
+  const mayStart = !(input.isStatusOnClientPort && peers.some(isUndecided));
+  if (bootstrapVoters.includes(myid)) return { kind: 'create', mayStart };
+  if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid) && mayStart)
+    return { kind: 'join', reason: 'the other members form the quorum' };
   const bootstrapHosts = peers
     .filter(({ member }) => bootstrapVoters.includes(member.id))
     .map(({ member }) => member.host);
@@ -74,17 +81,13 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   return { kind: 'wait', hasLostData, message };
 }
 
-/**
- * Checks whether the members that have passed their startup checks have enough votes for a quorum. Until then, the
- * quorum depends on a voter that may still need the status of all others. `hasVote` says whether this member votes.
- */
-export function hasVotesForQuorum(voters: VoterSet, peers: readonly Peer[], hasVote: boolean): boolean {
-  if (peers.some(({ mode }) => isInQuorum(mode))) return true;
-  // A server without a quorum is electing or read-only.
-  const isVoting = ({ status, isElecting, mode }: Peer) =>
-    status?.emptyVote === undefined ? isElecting || mode !== undefined : status.emptyVote === 'yes';
-  const votingPeers = peers.filter((peer) => voters.includes(peer.member.id) && isVoting(peer));
-  return votingPeers.length + Number(hasVote) >= quorumSize(voters.length);
+function hasDecided({ status, isElecting, mode }: Peer): boolean {
+  return status?.emptyVote === 'yes' || isElecting === true || mode !== undefined;
+}
+
+/** Checks whether the peer's server runs without a quorum, while its supervisor cannot be queried. */
+export function isElectingWithoutStatus({ status, isElecting, mode }: Peer): boolean {
+  return status === undefined && (isElecting === true || mode === 'read-only');
 }
 
 function describeWaitCondition(
@@ -114,11 +117,15 @@ function findServingVoter({ voters, peers }: BootstrapInput): string | undefined
  * status. An empty voter with a different voter list also blocks it, because that voter would choose
  * different members to form the first quorum.
  */
-function describeUnconfirmedVoters({ myid, voters, peers }: BootstrapInput): string[] {
+function describeUnconfirmedVoters(input: BootstrapInput): string[] {
+  const { myid, voters, peers } = input;
+  // A member that has not served since its decision has lost no write, so it may vote as if it had never stopped.
+  const isResuming = input.isBootstrapRecorded && input.lastServedVoters.length === 0 && !input.isRestoring;
   return voters.flatMap((id) => {
     if (id === myid) return [];
     const peer = peers.find(({ member }) => member.id === id);
     if (peer === undefined) return [`member ${id} was not queried`];
+    if (isResuming && isElectingWithoutStatus(peer)) return [];
     const { status, member } = peer;
     if (status === undefined) return [describeMissingStatus(peer)];
     if (status.volume === 'data' || sameVoters(status.voters, voters)) return [];

@@ -8,11 +8,6 @@ export interface EmptyVoteInput {
   readonly peers: readonly Peer[];
   /** The pods for which ZK_CONSENT has a token to vote without data. All pods of a StatefulSet get the same list. */
   readonly consentedPods: readonly string[];
-  /**
-   * The server ids of the peers that last reported their status on the client port. Such a peer does not respond at all
-   * while its JVM starts, so silence does not show that it is down.
-   */
-  readonly peersOnClientPort: ReadonlySet<number>;
 }
 
 export type EmptyVoteDecision =
@@ -43,17 +38,15 @@ export function decideEmptyVote(input: EmptyVoteInput): EmptyVoteDecision {
 }
 
 /** Explains why a peer votes without data, or may do so. Returns undefined if it has data, has no vote or is down. */
-function describeEmptyVote(
-  peer: Peer,
-  { consentedPods, peersOnClientPort }: EmptyVoteInput,
-): string | undefined {
+function describeEmptyVote(peer: Peer, { consentedPods }: EmptyVoteInput): string | undefined {
   const { member, status } = peer;
   if (status === undefined) {
     const isConsented = consentedPods.includes(member.host.toLowerCase().split('.', 1)[0] ?? '');
-    const mayVote = peer.isElecting || peer.isTimedOut || (isConsented && !peer.isOnHold);
+    const mayVote = peer.isTimedOut || (isConsented && !peer.isOnHold);
     const reason = `${describeMissingStatus(peer)}, and may vote without data`;
+    if (peer.isElecting) return `${reason}; open its health port to find out`;
     if (mayVote) return reason;
-    return peersOnClientPort.has(member.id) ? `${reason}; if it is stopped, restart this member` : undefined;
+    return peer.isOnClientPort ? `${reason}; if it is stopped, restart this member` : undefined;
   }
   // Earlier versions do not report `emptyVote`.
   const emptyVote = status.emptyVote ?? (status.waiting ? 'no' : 'yes');

@@ -63,7 +63,11 @@ export async function listGates(
     gates.push(createRepairGate(lockedVolume, repairableCorruption, services, reportFindings));
   }
   gates.push(createMissingSnapshotGate(lockedVolume, services));
-  return [...gates, createStartModeGate(resolveMember, services), createVoteGate(services)];
+  return [
+    ...gates,
+    createStartModeGate(resolveMember, services),
+    createVoteGate(services, () => stateFile.recordBootstrap()),
+  ];
 }
 
 /**

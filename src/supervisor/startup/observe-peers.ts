@@ -72,7 +72,13 @@ export async function refreshObservation(
   do {
     const peers = selectPeersToQuery(state.observation);
     const responses = await services.queryPeers(peers, LATER_QUERY_TIMEOUT_MS, requestsReconfig);
-    state.updateObservation({ responses });
+    const wasOnClientPort = ({ member }: Peer) =>
+      state.observation.responses.some(
+        (earlier) => earlier.member.id === member.id && earlier.isOnClientPort,
+      );
+    const remember = (peer: Peer) =>
+      !peer.status && wasOnClientPort(peer) ? { ...peer, isOnClientPort: true } : peer;
+    state.updateObservation({ responses: responses.map(remember) });
   } while (await services.waiting.waitForVolumes([dataDir, dataLogDir]));
   state.updateObservation({ volume: services.readVolume() });
 }

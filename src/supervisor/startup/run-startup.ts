@@ -115,7 +115,7 @@ export async function runStartup(
   isStarting = false;
   if (needsResync(state)) state.beginResync();
 
-  // 6. Write the configuration files and the state file.
+  // 6. Free the client port for the JVM, and write the configuration files and the state file.
   await endpoint.releaseClientPort();
   endpoint.publishAccess(getServerSetup(state.observation));
   await writeStartupFiles(member, findingStore, tasks);

@@ -52,7 +52,7 @@ describe.skipIf(!hasCompose)('a Docker Compose file that was written for another
     await compose('stop', 'host3');
     await compose('up', '--detach', 'zk3');
     const readLog = () => compose('logs', 'zk3');
-    await expect.poll(readLog, { interval: 1_000 }).toMatch(/started the JVM|ready to bootstrap/);
+    await expect.poll(readLog, { interval: 1_000 }).toMatch(/started the JVM|is bootstrapped by/);
     expect(await readLog()).not.toContain('started the JVM');
 
     await compose('up', '--detach');

@@ -27,11 +27,14 @@ export async function createNetworkedEnsemble(options: {
   const { size, launch, extraHosts = 0 } = options;
   const runId = randomInt(0x1_0000);
   const network = createNamespaceNetwork(runId, size + extraHosts);
-  const launchInNamespace: Launcher = (spec) => {
-    const { file, args, env } = launch(spec);
-    const [nsenter = '', ...wrappedArgs] = network.wrapCommand(spec.id, [file, ...args]);
-    return { file: nsenter, args: wrappedArgs, env };
-  };
+  const wrapLaunch =
+    (unwrapped: Launcher): Launcher =>
+    (spec) => {
+      const { file, args, env } = unwrapped(spec);
+      const [nsenter = '', ...wrappedArgs] = network.wrapCommand(spec.id, [file, ...args]);
+      return { file: nsenter, args: wrappedArgs, env };
+    };
+  const launchInNamespace = wrapLaunch(launch);
   const ensemble = await createLocalEnsemble({
     ...options,
     launch: launchInNamespace,
@@ -55,6 +58,8 @@ export async function createNetworkedEnsemble(options: {
     network,
     /** Builds the command that starts a member in its network namespace. */
     launch: launchInNamespace,
+    /** Makes another start command run in the member's network namespace. */
+    wrapLaunch,
     /** Runs a command such as `tc` in the member's network namespace. */
     configure,
     /** Adds an iptables rule to the member's INPUT chain. */

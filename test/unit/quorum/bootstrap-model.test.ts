@@ -29,7 +29,7 @@ describe('the safety rules for starting with an empty volume', () => {
   it.each<[string, Partial<Rules>, number, string]>([
     [
       'if every member with an empty volume may bootstrap a new ensemble',
-      { decide: () => ({ kind: 'create' }) },
+      { decide: () => ({ kind: 'create', mayStart: true }) },
       3,
       'crash 3, write, power-cut, lose 2, start 2, start 3',
     ],
@@ -74,7 +74,7 @@ describe('the safety rules for starting with an empty volume', () => {
 
   it('negative control: if every member with an empty volume may create a new ensemble, the random simulation loses a write', () => {
     const broken = fc.property(steps, initialStates, (events, initialState) =>
-      keepsAllWrites(events, initialState, { decide: () => ({ kind: 'create' }) }),
+      keepsAllWrites(events, initialState, { decide: () => ({ kind: 'create', mayStart: true }) }),
     );
     expect(fc.check(broken, { numRuns: 20_000 }).failed).toBe(true);
   });

@@ -1,13 +1,18 @@
+import { needsHealthPort, servesStatusOnClientPort } from '../../../config/health-port.ts';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
+import type { Peer } from '../../../quorum/peer.ts';
 import { mayHaveData } from '../../../quorum/reconfig/grow-single-server.ts';
-import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
+import {
+  type BootstrapDecision,
+  decideBootstrap,
+  isElectingWithoutStatus,
+} from '../../../quorum/startup/bootstrap.ts';
 import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
 import { addServiceAdvice, checkPeerNames } from '../../../quorum/startup/headless-service.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
 import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
 import { getEnsembleProgram } from '../../../util/platform-advice.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
-import type { StartupDecision } from '../../member-state.ts';
 import {
   excludeFormerMembers,
   getLastServedVoters,
@@ -33,6 +38,14 @@ const CONSENT_CHECK_WAIT: StartupWait = {
   retryDelayMs: 500,
 };
 
+const BOOTSTRAP_WAIT: StartupWait = {
+  reason: 'votes',
+  message: 'this member has no data and waits until enough members are ready to bootstrap the ensemble',
+  remedy: 'see the logs of the other members',
+  isReady: true,
+  isRoutine: true,
+};
+
 /**
  * Creates the last startup check, which protects acknowledged writes. It passes only if this member's vote can neither
  * form a second quorum nor elect a leader that lacks data. It also decides whether the server bootstraps an empty
@@ -41,18 +54,13 @@ const CONSENT_CHECK_WAIT: StartupWait = {
  * A bootstrap cannot be undone, so two consecutive queries of the peers must both allow it. The second query detects a
  * peer that has received data or a new server list in the meantime.
  */
-export function createVoteGate(services: StartupServices): Gate {
+export function createVoteGate(services: StartupServices, recordBootstrap: () => void): Gate {
   let wasBootstrapAllowed = false;
-  const peersOnClientPort = new Set<number>();
 
   return (initialObservation, refreshCount) => {
     const isBootstrapConfirmed = wasBootstrapAllowed;
     wasBootstrapAllowed = false;
     let observation = initialObservation;
-    for (const { member, status, isOnClientPort } of observation.responses) {
-      if (isOnClientPort) peersOnClientPort.add(member.id);
-      else if (status !== undefined) peersOnClientPort.delete(member.id);
-    }
 
     const voterCheck = checkVoterSet(observation);
     if (voterCheck.kind === 'refuse') return { kind: 'refuse', findings: [voterCheck.finding] };
@@ -76,37 +84,37 @@ export function createVoteGate(services: StartupServices): Gate {
     if (refreshCount === 0 && hasVoterSetChanged(observation))
       return { kind: 'recheck', observed: observation };
     if (observation.member.peers.length === 0 || !hasNoEnsembleData(observation.volume))
-      return allowStart(observation, { isBootstrapping: false });
+      return allowStart(observation, false);
 
     const decision = decideStartWithoutData(observation);
     if (decision.kind === 'join') {
       services.waiting.info(
         `this member has no data, so it joins without voting until it has synced (${decision.reason})`,
       );
-      return allowStart(observation, {
-        isBootstrapping: false,
-        isFirstQuorumPending: decision.isFirstQuorumPending,
-      });
+      return allowStart(observation, false);
     }
     if (decision.kind === 'create') {
       wasBootstrapAllowed = true;
       if (!isBootstrapConfirmed) return { kind: 'recheck', observed: observation };
+      if (!isBootstrapRecorded(observation)) {
+        recordBootstrap();
+        observation = { ...observation, volume: services.readVolume() };
+      }
+      if (!decision.mayStart)
+        return { kind: 'wait', wait: BOOTSTRAP_WAIT, observed: { ...observation, emptyVote: 'yes' } };
       services.waiting.info(
         'this member has no data, and no quorum has any data to sync from, so this member bootstraps an empty database',
       );
-      return allowStart(observation, { isBootstrapping: true, isFirstQuorumPending: true });
+      return allowStart(observation, true);
     }
 
-    return awaitConsentToVote(observation, decision, peersOnClientPort, services);
+    return awaitConsentToVote(observation, decision, services);
   };
 }
 
-function allowStart(
-  observation: Observation,
-  decided: Pick<StartupDecision, 'isBootstrapping' | 'isFirstQuorumPending'>,
-): GateResult {
-  const emptyVote = decided.isBootstrapping || !hasNoVote(observation) ? 'yes' : 'no';
-  return { kind: 'pass', observed: { ...observation, emptyVote }, decided };
+function allowStart(observation: Observation, isBootstrapping: boolean): GateResult {
+  const emptyVote = isBootstrapping || !hasNoVote(observation) ? 'yes' : 'no';
+  return { kind: 'pass', observed: { ...observation, emptyVote }, decided: { isBootstrapping } };
 }
 
 /**
@@ -116,7 +124,6 @@ function allowStart(
 function awaitConsentToVote(
   observation: Observation,
   { message, hasLostData }: Extract<BootstrapDecision, { kind: 'wait' }>,
-  peersOnClientPort: ReadonlySet<number>,
   services: StartupServices,
 ): GateResult {
   const { member, volume } = observation;
@@ -129,7 +136,6 @@ function awaitConsentToVote(
     consentedPods: member.config.settings.consents
       .filter(({ kind }) => kind === 'empty-volume' || kind === 'empty-majority')
       .map(({ pod }) => pod),
-    peersOnClientPort,
   });
   if (givenKind === 'empty-majority' || (wasAnnounced && decision.kind === 'allow')) {
     // The volume is read again, because the consent must apply to its current contents.
@@ -137,15 +143,16 @@ function awaitConsentToVote(
     if (!hasNoEnsembleData(current.volume))
       return { kind: 'recheck', observed: { ...current, emptyVote: undefined } };
     const consented = recordConsent('empty-volume', 'this member votes without data', observation, services);
-    return allowStart({ ...consented, volume: current.volume }, { isBootstrapping: true });
+    return allowStart({ ...consented, volume: current.volume }, true);
   }
   if (decision.kind !== 'refuse' && (wasAnnounced || givenKind !== undefined))
     return { kind: 'wait', wait: CONSENT_CHECK_WAIT, observed: { ...observation, emptyVote: 'pending' } };
 
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
   const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
+  // The override is the wrong fix for a new ensemble, so it is offered only after the ordinary consent was refused.
   const remedy =
-    decision.kind === 'refuse'
+    decision.kind === 'refuse' && !isRoutine
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
       : `${describeEmptyVoteRisk(observation, isRoutine)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
   // `runGates` adds the advice about a missing Service to the wait, but not to the finding or to the consent's answer.
@@ -164,9 +171,16 @@ function describeEmptyVoteRisk({ member, responses }: Observation, mayBeNew: boo
   // While no peer can be found, nothing suggests that volumes are lost.
   if (checkPeerNames(responses) !== undefined) return risk;
   const recovery = `if most volumes are lost, run ${getEnsembleProgram(member.config.platform)} recover; otherwise read "Recover from quorum loss" in the manual first, because ${risk}`;
-  return mayBeNew
-    ? `a new ensemble waits until all its members run and their names resolve, and then starts by itself; ${recovery}`
-    : recovery;
+  return mayBeNew ? `${describeFirstStart(member, responses)}; ${recovery}` : recovery;
+}
+
+function describeFirstStart({ config }: MemberDescription, peers: readonly Peer[]): string {
+  if (config.platform !== 'kubernetes' && needsHealthPort(config.settings))
+    return "with these settings, a new ensemble waits until all its members can reach each other's health port";
+  const hosts = peers.filter(isElectingWithoutStatus).map(({ member }) => member.host);
+  return hosts.length > 0
+    ? `check that the members can reach each other's quorum and election ports; if they can and the ensemble is new, restart ${hosts.join(' and ')}, or open port ${config.settings.healthPort} there`
+    : 'a new ensemble waits until all its members run and their names resolve, and then starts by itself';
 }
 
 function formatEmptyMajorityAdvice(
@@ -213,7 +227,14 @@ function decideStartWithoutData(observation: Observation): BootstrapDecision {
     peers: excludeFormerMembers(member, getValidatedPeers(observation)),
     isRestoring: getRestoreEpoch(observation) !== undefined,
     hasNoVote: hasNoVote(observation),
+    isBootstrapRecorded: isBootstrapRecorded(observation),
+    isStatusOnClientPort:
+      member.config.platform !== 'kubernetes' && servesStatusOnClientPort(member.config.settings),
   });
+}
+
+function isBootstrapRecorded(observation: Observation): boolean {
+  return observation.volume.stateData?.begun?.isBootstrap === true && !hasVoterSetChanged(observation);
 }
 
 function hasNoVote({ member, volume }: Observation): boolean {

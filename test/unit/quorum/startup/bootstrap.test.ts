@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
-import {
-  type BootstrapInput,
-  decideBootstrap,
-  hasVotesForQuorum,
-} from '../../../../src/quorum/startup/bootstrap.ts';
+import type { Peer } from '../../../../src/quorum/peer.ts';
+import { type BootstrapInput, decideBootstrap } from '../../../../src/quorum/startup/bootstrap.ts';
 import { createPeer } from '../peer.ts';
 
 type ReportedStatus = Partial<MemberStatus> | undefined;
@@ -95,6 +92,7 @@ describe('a starting member without data', () => {
   it('in a scale-up from one member to three, the second member may vote although it has no data', () => {
     expect(decideBootstrap(buildInput(2, THREE, { 1: withData([1]), 3: emptyVolume(THREE) }))).toEqual({
       kind: 'create',
+      mayStart: true,
     });
   });
 
@@ -152,32 +150,55 @@ describe('a starting member without data', () => {
   });
 });
 
-describe('the votes for the first quorum', () => {
+describe('a new ensemble whose members can be queried only until they start ZooKeeper', () => {
+  const EMPTY = { voters: THREE };
+  const decide = (myid: number, peers: readonly Peer[], changes: Partial<BootstrapInput> = {}) =>
+    decideBootstrap({
+      myid,
+      voters: THREE,
+      peers,
+      lastServedVoters: [],
+      hasNoVote: true,
+      isStatusOnClientPort: true,
+      ...changes,
+    });
+
   it.each([
-    ['waits', createPeer(2, { waiting: true }), false],
-    ['has just started its checks', createPeer(2, { waiting: false }), false],
-    ['checks a consent', createPeer(2, { waiting: true, emptyVote: 'pending' }), false],
-    ['is down', createPeer(2), false],
-    ['does not answer in time', createPeer(2, undefined, { isTimedOut: true }), false],
-    ['runs ZooKeeper without a vote', createPeer(2, { emptyVote: 'no' }, { isElecting: true }), false],
-    ['is an observer', createPeer(4, { volume: 'data' }, { isElecting: true }), false],
-    ['has data, but has not finished its checks', createPeer(2, { volume: 'data' }), false],
-    ['has decided to vote', createPeer(2, { emptyVote: 'yes' }), true],
-    ['has a high id, but has consent to vote', createPeer(3, { emptyVote: 'yes' }), true],
-    ['has data, and runs ZooKeeper', createPeer(3, { volume: 'data' }, { isElecting: true }), true],
-    ['is electing, and reports no status', createPeer(2, undefined, { isElecting: true }), true],
-    ['is read-only, and reports no status', createPeer(2, undefined, { mode: 'read-only' }), true],
-  ])('a voting member of three and a peer that %s', (_state, peer, isEnough) => {
-    expect(hasVotesForQuorum(THREE, [peer], true)).toBe(isEnough);
+    ['waits', createPeer(2, { ...EMPTY, waiting: true }), false],
+    ['checks a consent', createPeer(2, { ...EMPTY, emptyVote: 'pending' }), false],
+    ['has decided to vote', createPeer(2, { ...EMPTY, emptyVote: 'yes' }), true],
+    ['runs ZooKeeper', createPeer(2, EMPTY, { isElecting: true }), true],
+  ])(
+    'a member starts only after the other voter of the first quorum has decided (case: it %s)',
+    (_state, peer, mayStart) => {
+      expect(decide(1, [peer, createPeer(3, EMPTY)])).toEqual({ kind: 'create', mayStart });
+      expect(decide(3, [createPeer(1, { ...EMPTY, emptyVote: 'yes' }), peer]).kind).toBe(
+        mayStart ? 'join' : 'wait',
+      );
+    },
+  );
+
+  it('a member with data must have started too, because a changed server list makes it query all voters', () => {
+    const status = { ...EMPTY, volume: 'data', known: [1] } as const;
+    expect(decide(2, [createPeer(1, status), createPeer(3, EMPTY)])).toMatchObject({ mayStart: false });
+    expect(decide(2, [createPeer(1, status, { isElecting: true }), createPeer(3, EMPTY)])).toMatchObject({
+      mayStart: true,
+    });
   });
 
-  it('a member without a vote does not count itself', () => {
-    const [first, second] = [createPeer(1, { emptyVote: 'yes' }), createPeer(2, { emptyVote: 'yes' })];
-    expect(hasVotesForQuorum(THREE, [first], false)).toBe(false);
-    expect(hasVotesForQuorum(THREE, [first, second], false)).toBe(true);
-  });
-
-  it('a serving quorum is enough, even if this member hears only part of it', () => {
-    expect(hasVotesForQuorum(FIVE, [createPeer(2, undefined, { mode: 'leader' })], false)).toBe(true);
+  const electing = createPeer(2, undefined, { isElecting: true });
+  it.each<[string, Peer, Partial<BootstrapInput>, string]>([
+    ['resumes it while a peer is electing', electing, {}, 'create'],
+    ['resumes it while a peer is read-only', createPeer(2, undefined, { mode: 'read-only' }), {}, 'create'],
+    ['waits for a peer that is down', createPeer(2), {}, 'wait'],
+    ['waits for a peer that runs alone', createPeer(2, undefined, { mode: 'standalone' }), {}, 'wait'],
+    ['waits if a peer has served', createPeer(2, { ...EMPTY, volume: 'data', known: THREE }), {}, 'wait'],
+    ['waits if it has served since', electing, { lastServedVoters: THREE }, 'wait'],
+    ['waits during a restore', electing, { isRestoring: true }, 'wait'],
+    ['waits if that record is gone', electing, { isBootstrapRecorded: false }, 'wait'],
+  ])('a member that has recorded its decision %s', (_case, peer, changes, kind) => {
+    expect(decide(1, [peer, createPeer(3, EMPTY)], { isBootstrapRecorded: true, ...changes }).kind).toBe(
+      kind,
+    );
   });
 });

@@ -37,7 +37,5 @@ it.each<[(keyof typeof PEERS | 'self')[], string[], string]>([
   const voters = states.map((_, index) => index + 1);
   const peers = states.flatMap((state, index) => (state === 'self' ? [] : PEERS[state](index + 1)));
   const myid = states.indexOf('self') + 1;
-  expect(decideEmptyVote({ myid, voters, peers, consentedPods, peersOnClientPort: new Set() }).kind).toBe(
-    expected,
-  );
+  expect(decideEmptyVote({ myid, voters, peers, consentedPods }).kind).toBe(expected);
 });

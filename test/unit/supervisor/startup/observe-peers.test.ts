@@ -44,9 +44,9 @@ it('if startup had to wait for a hung volume, the member queries its peers again
   const member = await createMember();
   const state = new MemberState(createObservation(member, createVolume(member)));
   await refreshObservation(state, {
-    queryPeers: async () => [{ mode: modes.shift() }],
+    queryPeers: async () => [{ member: peers[1], mode: modes.shift() }],
     waiting: { waitForVolumes: async () => volumeHangs.shift() },
     readVolume: () => state.volume,
   } as unknown as Parameters<typeof refreshObservation>[1]);
-  expect(state.observation.responses).toEqual([{ mode: 'follower' }]);
+  expect(state.observation.responses).toMatchObject([{ mode: 'follower' }]);
 });

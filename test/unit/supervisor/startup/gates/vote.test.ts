@@ -21,6 +21,8 @@ type PeerState =
   | 'unreachable'
   | 'older version'
   | 'empty'
+  | 'decided'
+  | 'electing without status'
   | 'empty on client port'
   | 'data'
   | 'serving';
@@ -36,6 +38,8 @@ function createResponse({ ensembleName, voters }: MemberDescription, id: number,
   if (peerState === 'unreachable' || peerState === 'older version') return createPeer(id);
   const status = { ensemble: ensembleName.name, domain: ensembleName.domain, servers: [], voters };
   if (peerState === 'empty') return createPeer(id, status);
+  if (peerState === 'decided') return createPeer(id, { ...status, emptyVote: 'yes' });
+  if (peerState === 'electing without status') return createPeer(id, undefined, { isElecting: true });
   if (peerState === 'empty on client port') return createPeer(id, status, { isOnClientPort: true });
   const mode = peerState === 'serving' ? 'leader' : undefined;
   return createPeer(id, { ...status, volume: 'data', known: [1, 2, 3] }, { mode });
@@ -77,6 +81,7 @@ interface Scenario {
 async function runScenario(member: MemberDescription, scenario: Scenario) {
   const counts = { volumeReads: 0, peerQueries: 0, lookups: 0, pauses: 0 };
   const logLines: string[] = [];
+  const recordedAfterQueries: number[] = [];
   const waits: StartupWait[] = [];
   const consentAnswers: (string | undefined)[] = [];
   let nowMs = 0;
@@ -134,14 +139,14 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
   const state = new MemberState(createObservation(member, latestVolume, getResponses(0)));
   const gates = [
     createHostnameGate(member, scenario.configuredHost ?? member.self.host, services),
-    createVoteGate(services),
+    createVoteGate(services, () => recordedAfterQueries.push(counts.peerQueries)),
   ];
   const mayStart = await runGates(gates, state, services, () => refreshObservation(state, services));
   const outcome = mayStart
     ? { isBootstrapping: state.decision.isBootstrapping, usedConsents: state.observation.usedConsents }
     : undefined;
   const codes = findingStore.findings.map(({ code }) => code);
-  return { outcome, counts, logLines, waits, consentAnswers, codes };
+  return { outcome, counts, logLines, waits, consentAnswers, codes, recordedAfterQueries };
 }
 
 const NO_FILES: readonly string[] = [];
@@ -179,12 +184,15 @@ describe('the startup check that decides whether a member may vote', () => {
   });
 
   it('a member without data creates a new ensemble only if a second query confirms that its peers have no data either', async () => {
-    const { outcome, counts, logLines } = await start([NO_FILES], { peerStates: [['empty', 'empty']] });
+    const { outcome, counts, logLines, recordedAfterQueries } = await start([NO_FILES], {
+      peerStates: [['decided', 'empty']],
+    });
     expect(outcome).toMatchObject({ isBootstrapping: true });
     // The log says that no quorum has data. It must not say that no peer has data, because a single peer may
     // have data after a backup was restored.
     expect(logLines).toEqual([expect.stringContaining('no quorum has any')]);
-    expect(counts).toMatchObject({ volumeReads: 1, peerQueries: 1, pauses: 0 });
+    expect(counts).toMatchObject({ peerQueries: 1, pauses: 0 });
+    expect(recordedAfterQueries).toEqual([1]);
     const later = await start([NO_FILES], {
       peerStates: [
         ['empty', 'empty'],
@@ -192,6 +200,7 @@ describe('the startup check that decides whether a member may vote', () => {
       ],
     });
     expect(later.outcome).toBeUndefined();
+    expect(later.recordedAfterQueries).toEqual([]);
     expect(later.waits.at(-1)).toMatchObject({ isReady: true });
   });
 
@@ -200,6 +209,35 @@ describe('the startup check that decides whether a member may vote', () => {
     expect(outcome).toBeUndefined();
     expect(waits[0]?.message).toContain('zk-1');
   });
+
+  it.each([
+    ['the same voters', [1, 2, 3], true],
+    ['other voters', [1, 2, 3, 4, 5], false],
+  ])(
+    'a restarted member resumes a bootstrap only if it recorded that for its voters (case: %s)',
+    async (_case, voters, mayStart) => {
+      const record = { begun: { voters, epoch: 0, isBootstrap: true } };
+      const peerStates = [['electing without status', 'empty']] as const;
+      const { outcome } = await start([NO_FILES], { peerStates }, { record });
+      expect(outcome?.isBootstrapping ?? false).toBe(mayStart);
+    },
+  );
+
+  it.each([
+    [{}, 'the ensemble is new, restart zk-1, or open port 8090 there'],
+    [{ ZK_HEALTH_ADDRESS: '10.0.0.1' }, "can reach each other's health port"],
+    [{ ZK_HEALTH_PORT: '0' }, "can reach each other's health port"],
+    [{ ZK_PEER_KEY: '0123456789abcdef'.repeat(4) }, "can reach each other's health port"],
+    [{ ZK_CLIENT_ADDRESS: '127.0.0.1' }, "can reach each other's health port"],
+  ])(
+    'a new member that cannot query a running peer names the fix for the settings %o, and not the override',
+    async (variables, fix) => {
+      const peerStates = [['electing without status', 'empty']] as const;
+      const { waits } = await start([NO_FILES], { peerStates }, { variables });
+      expect(waits[0]?.remedy).toContain(fix);
+      expect(waits[0]?.remedy).not.toContain('empty-majority');
+    },
+  );
 
   it('a member without data may join a quorum that is already serving', async () => {
     const { outcome, codes } = await start([NO_FILES], { peerStates: [['serving', 'serving']] });
