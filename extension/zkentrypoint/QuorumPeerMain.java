@@ -51,7 +51,7 @@ public final class QuorumPeerMain {
       for (JarEntry entry : Collections.list(jar.entries())) {
         if (!entry.getName().endsWith(".class")) continue;
         String className = entry.getName().replace(".class", "").replace('/', '.');
-        boolean isForTls = className.startsWith("zkentrypoint.tls.") || className.startsWith("org.");
+        boolean isForTls = className.startsWith("zkentrypoint.tls.") || className.contains("Netty");
         if (withTls || !isForTls) load(className).getDeclaredMethods();
       }
     }

@@ -44,16 +44,6 @@ export function maxHeapForMemoryLimit(limitBytes: number, options: OverheadOptio
   return Math.max(0, Math.floor(Math.min(MAX_HEAP_RATIO * limitBytes, availableHeapBytes) / MIB) * MIB);
 }
 
-/** The part of Netty's overhead that is set aside for direct buffers. */
-const MIN_DIRECT_MEMORY_BYTES = 32 * MIB;
-
-/** Returns how much a memory limit leaves for Netty's direct buffers, in bytes, rounded down to a whole MiB. */
-export function maxDirectMemoryForLimit(limitBytes: number, heapBytes: number): number {
-  const spareBytes =
-    limitBytes - computeFixedOverheadBytes({ usesNetty: true }) - heapBytes * (1 + GC_OVERHEAD_RATIO);
-  return MIN_DIRECT_MEMORY_BYTES + Math.max(0, Math.floor(spareBytes / MIB) * MIB);
-}
-
 /** The non-heap memory of a short-lived JVM. */
 const TOOL_OVERHEAD_BYTES = 64 * MIB;
 const MIN_TOOL_HEAP_BYTES = 32 * MIB;

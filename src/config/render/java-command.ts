@@ -1,6 +1,5 @@
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
-import { maxDirectMemoryForLimit } from '../../zookeeper/memory-overhead.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -47,7 +46,6 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
-      ...buildDirectMemoryFlags(input),
       ...buildExtensionFlags(input),
       '-cp',
       // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
@@ -77,19 +75,6 @@ function buildExtensionFlags(input: PlanInput): string[] {
     ...(settings.deadNodeDetection ? [`-Dzkentrypoint.deadNodeProbePort=${settings.healthPort}`] : []),
     ...tlsFlags,
   ];
-}
-
-const DIRECT_MEMORY_FLAG_PATTERN = /^-(XX:MaxDirectMemorySize|Dio\.netty\.maxDirectMemory)=/;
-
-/**
- * Keeps Netty's buffers within the memory limit. Each reply that a client has not read takes direct memory
- * (NettyServerCnxn.sendBuffer), and Java allows as much of that as it has heap.
- */
-function buildDirectMemoryFlags({ settings, heapBytes, memoryLimitBytes, flags = [] }: PlanInput): string[] {
-  if (!usesNetty(settings) || memoryLimitBytes === undefined) return [];
-  if (flags.some((flag) => DIRECT_MEMORY_FLAG_PATTERN.test(flag))) return [];
-  const directBytes = maxDirectMemoryForLimit(memoryLimitBytes, heapBytes);
-  return directBytes < heapBytes ? [`-XX:MaxDirectMemorySize=${formatBytes(directBytes)}`] : [];
 }
 
 /** Returns the arguments of a Java command that come before its main class. */

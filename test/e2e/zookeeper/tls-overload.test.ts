@@ -1,19 +1,12 @@
-/** A TLS port under many, silent, stalled and slow clients. */
+/** A TLS port under many, silent and stalled clients. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
+import { queryMemberProbe, stop } from '../../support/local-ensemble/member-actions.ts';
 import { poll } from '../../support/poll.ts';
-import {
-  buildRead,
-  createClientContext,
-  getClientAddress,
-  PacketConnection,
-  SessionSwarm,
-} from '../../support/session-swarm.ts';
+import { getClientAddress, SessionSwarm } from '../../support/session-swarm.ts';
 import {
   createPki,
   exchangeOverTls,
@@ -48,15 +41,10 @@ async function expectProbeToPass(member: LocalMember, route: '/livez' | '/readyz
   });
 }
 
-function readPeakMib(member: LocalMember): number {
-  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${member.jvmPid()}/status`, 'utf8'))?.[1]) / 1_024;
-}
-
 describe.runIf(hasExtension)('a single server', () => {
   let server: TlsServers;
   beforeAll(async () => {
-    server = await startTlsServers(pki, { flags: '-XX:MaxDirectMemorySize=64m' });
-    await write(server.member, '/large', 'x'.repeat(500_000));
+    server = await startTlsServers(pki);
   });
   afterAll(() => server.close());
 
@@ -75,41 +63,6 @@ describe.runIf(hasExtension)('a single server', () => {
     await Promise.all(closings);
     expect(await readCounter(server.member, 'tls_handshake_rejected')).toBe(0);
   });
-
-  it.each(['TLS', 'plaintext'])(
-    'drops a %s client that does not read its large replies, and serves the others',
-    async (kind) => {
-      const logLength = server.member.readLog().length;
-      const open = async (connection: PacketConnection) => {
-        onTestFinished(() => void connection.socket.destroy());
-        await connection.openSession(120_000);
-        return connection;
-      };
-      const connectWithTls = (index: number) =>
-        new PacketConnection(server.address, createClientContext(client), getClientAddress(index));
-      const { host, port } = server.member;
-      const stalled = await open(
-        kind === 'TLS'
-          ? connectWithTls(0)
-          : new PacketConnection({ host, port }, undefined, getClientAddress(0)),
-      );
-      const other = await open(connectWithTls(1));
-      const peakMib = readPeakMib(server.member);
-      stalled.socket.pause();
-      for (let request = 0; request < 1_000; request += 1) stalled.send(...buildRead('/large'));
-      await expect
-        .poll(async () => {
-          expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
-          return server.member.readLog().slice(logLength);
-        })
-        .toMatch(/Closing the connection of \/127\.1\.0\.1:\d+, which has not read \d+ MiB/);
-      expect((await other.read('/large'))?.length).toBeGreaterThan(500_000);
-      expect(await identify(server.address, client)).toBe('CN=client');
-      expect(server.member.readLog()).not.toMatch(/OutOf(Direct)?MemoryError/);
-      // The heap may fill up, but the replies add up to 500 MB.
-      expect(readPeakMib(server.member) - peakMib).toBeLessThan(128 + 64 + 32);
-    },
-  );
 });
 
 describe.runIf(hasExtension)('an ensemble', () => {

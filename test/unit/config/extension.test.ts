@@ -58,21 +58,11 @@ describe('the Java extension', () => {
     );
   });
 
-  it.each<[Variables, number, string[]]>([
-    [NETTY, 1_024, ['304m']],
-    [{ ...NETTY, ZK_EXTENSION: 'false' }, 1_024, ['304m']],
-    [NETTY, 752, ['32m']],
-    // Java's default, which is the size of the heap, already fits.
-    [NETTY, 2_048, []],
-    [{ ...NETTY, JVMFLAGS: '-XX:MaxDirectMemorySize=1g' }, 1_024, ['1g']],
-    [{}, 1_024, []],
-  ])(
-    'direct memory gets what the limit leaves beside a heap of 512 MiB: %j, %i MiB',
-    async (variables, memoryMiB, expected) => {
-      const { args } = await resolve({ ...variables, ZK_HEAP_SIZE: '512m' }, { memoryMiB });
-      expect(
-        args.flatMap((arg) => /^-XX:MaxDirectMemorySize=(.*)/.exec(arg)?.[1]?.toLowerCase() ?? []),
-      ).toEqual(expected);
+  it.each<[Variables]>([[NETTY], [{ ...NETTY, ZK_EXTENSION: 'false' }]])(
+    'sets no cap on direct memory, which would stall a burst of reads: %j',
+    async (variables) => {
+      const { args } = await resolve({ ...variables, ZK_HEAP_SIZE: '512m' }, { memoryMiB: 752 });
+      expect(args.join(' ')).not.toMatch(/MaxDirectMemory/i);
     },
   );
 

@@ -3,14 +3,15 @@ package org.apache.zookeeper.server;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import zkentrypoint.flow.NettyReplies;
 import zkentrypoint.tls.NettyInternals;
 import zkentrypoint.tls.TlsPort;
-import zkentrypoint.tls.UnsentReplies;
 
 /**
  * ZooKeeper's Netty connection factory, with a {@link TlsPort} in front of it. This class is in ZooKeeper's package
@@ -31,7 +32,12 @@ public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
     tracksReads = NettyInternals.tracksReads(this);
     ownInitializer = bootstrap.config().childHandler();
     if (secure || NettyInternals.isUnified(this)) tlsPort = new TlsPort(this);
-    bootstrap.childHandler(UnsentReplies.addTo(tlsPort == null ? ownInitializer : tlsPort));
+    bootstrap.childHandler(tlsPort != null ? tlsPort : new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        addOwnHandlers(channel);
+      }
+    });
   }
 
   /** ZooKeeper calls this when the member leaves its quorum. */
@@ -49,14 +55,14 @@ public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
 
   /** Adds the handlers that ZooKeeper would have added by itself. */
   public void addOwnHandlers(Channel channel) {
-    channel.pipeline().addLast(ownInitializer);
+    channel.pipeline().addLast(ownInitializer).addBefore("servercnxnfactory", null, new NettyReplies());
   }
 
   /** Adds ZooKeeper's handlers around another TLS handler, and a filter that follows it. */
   public void addHandlers(Channel channel, SslHandler tls, ChannelHandler filter) {
     ChannelPipeline pipeline = channel.pipeline();
     if (tracksReads) pipeline.addLast(readIssuedTrackingHandler);
-    pipeline.addLast("ssl", tls).addLast(filter).addLast("servercnxnfactory", channelHandler);
+    pipeline.addLast("ssl", tls).addLast(filter).addLast(new NettyReplies()).addLast("servercnxnfactory", channelHandler);
   }
 
   /** With port unification, ZooKeeper leaves the authentication to its DualModeSslHandler, which is absent here. */
