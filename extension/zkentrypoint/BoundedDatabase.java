@@ -1,19 +1,24 @@
 package zkentrypoint;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.apache.jute.Record;
+import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
+import org.apache.zookeeper.txn.TxnDigest;
+import org.apache.zookeeper.txn.TxnHeader;
 import org.apache.zookeeper.version.Info;
 
 /**
  * A database whose commit log, the cache of recent transactions, is bounded in bytes as well as in entries
- * (ZOOKEEPER-4801).
+ * (ZOOKEEPER-4801), and whose transactions stay within the {@link TransactionLimit}.
  *
- * <p>Threads: the thread that applies transactions calls it. The write lock of ZKDatabase.logLock guards its fields,
- * and is held while the {@link HeapBudget} is called.
+ * <p>Threads: the thread that applies transactions calls it. The write lock of ZKDatabase.logLock guards the entries,
+ * and is held while the {@link HeapBudget} is called. The thread that writes the log sets the two zxids.
  */
 abstract class BoundedDatabase extends ZKDatabase {
   static final boolean IS_BEFORE_3_9_4 = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
@@ -24,6 +29,8 @@ abstract class BoundedDatabase extends ZKDatabase {
   /** One entry for each proposal in the commit log, because a proposal has different accessors in each version. */
   private final Queue<Entry> entries = new ArrayDeque<>();
   private long totalBytes;
+  private volatile long appendedZxid;
+  private volatile long flushedZxid;
 
   BoundedDatabase(FileTxnSnapLog files) {
     super(files);
@@ -31,11 +38,37 @@ abstract class BoundedDatabase extends ZKDatabase {
 
   abstract long estimateTreeBytes();
 
+  /** A standalone server has no leader to shorten the end of a session, and a leader may lack the extension. */
+  @Override
+  public boolean append(Request request) throws IOException {
+    TransactionLimit.shortenSessionEnd(request);
+    if (!super.append(request)) return false;
+    appendedZxid = request.getHdr().getZxid();
+    return true;
+  }
+
+  @Override
+  public void commit() throws IOException {
+    long zxid = appendedZxid;
+    super.commit();
+    flushedZxid = zxid;
+  }
+
+  long getFlushedZxid() {
+    return flushedZxid;
+  }
+
+  @Override
+  public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
+    return super.processTxn(header, TransactionLimit.completeSessionEnd(txn, header.getClientId(), dataTree), digest);
+  }
+
   /** A sync holds the read lock for as long as it uses the commit log (LearnerHandler.syncFollower). */
   @Override
   public void addCommittedProposal(Request request) {
     Request transaction = copyTransaction(request);
-    long bytes = COPIES * HeapBudget.measure(request.getTxn());
+    TransactionLimit.shortenSessionEnd(transaction);
+    long bytes = COPIES * HeapBudget.measure(transaction.getTxn());
     logLock.writeLock().lock();
     try {
       Proposal oldest = committedLog.peek();

@@ -29,6 +29,7 @@ import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.ZooKeeperServerBean;
+import zkentrypoint.flow.FlowMonitor;
 
 /**
  * Reports the counters of each client connection to {@code zk-entrypoint top}, which loads this class into the running
@@ -125,27 +126,35 @@ public final class ClientSampler {
     for (Map.Entry<String, Long> opened : OPENED_BY_ADDRESS.entrySet()) {
       out.write("opened " + opened.getKey() + " " + opened.getValue() + "\n");
     }
+    Map<ServerCnxn, Long> slowedMs = hasFlowControl() ? FlowMonitor.listSlowedMs() : Map.of();
     for (ZKMBeanInfo bean : beans) {
       if (bean instanceof ConnectionBean) {
         ServerCnxn connection = ZooKeeperInternals.getConnection((ConnectionBean) bean);
-        writeConnection(out, connection, server.getZKDatabase().getDataTree());
+        writeConnection(out, connection, server.getZKDatabase().getDataTree(), slowedMs.getOrDefault(connection, 0L));
       }
     }
   }
 
-  private static void writeConnection(Writer out, ServerCnxn connection, DataTree tree) throws IOException {
+  /** This agent is also loaded into servers without the extension, where it must start nothing that outlasts it. */
+  private static boolean hasFlowControl() {
+    return System.getProperties() instanceof FactorySelection;
+  }
+
+  private static void writeConnection(Writer out, ServerCnxn connection, DataTree tree, long slowedMs)
+      throws IOException {
     InetSocketAddress remote = connection.getRemoteSocketAddress();
     if (remote == null) return;
     out.write(String.format(
         Locale.ROOT,
-        "connection %x %s %d %d %d %d %s\n",
+        "connection %x %s %d %d %d %d %s %d\n",
         connection.getSessionId(),
         remote.getAddress().getHostAddress(),
         remote.getPort(),
         connection.getPacketsReceived(),
         connection.getOutstandingRequests(),
         countWatches(tree, connection),
-        connection.getLastOperation()));
+        connection.getLastOperation(),
+        slowedMs));
   }
 
   /** Returns -1 if the watches cannot be counted by connection. */

@@ -2,6 +2,7 @@ package zkentrypoint;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
@@ -12,14 +13,25 @@ import zkentrypoint.WaitingRequests.Sender;
  * A leader that tells its {@link Lease} about its learners, and resumes their sessions only with that lease.
  *
  * <p>Threads: the QuorumPeer and the LearnerHandlers call it, and the SyncRequestProcessor when its acknowledgement
- * commits a transaction. The DeadNodeWatch and StepDown threads call it through a handler. It has no mutable state.
+ * commits a transaction. The DeadNodeWatch and StepDown threads call it through a handler. Only the
+ * PrepRequestProcessor proposes.
  */
 final class ExtendedLeader extends Leader {
   final ExtendedLeaderServer server;
+  private final ProposalPacer pacer;
 
   ExtendedLeader(ExtendedPeer peer, ExtendedLeaderServer server) throws IOException {
     super(peer, server);
     this.server = server;
+    pacer = new ProposalPacer(this, peer);
+  }
+
+  @Override
+  public Proposal propose(Request request) throws XidRolloverException {
+    TransactionLimit.shortenSessionEnd(request);
+    Proposal proposal = super.propose(request);
+    pacer.pace(request.zxid, getProposalStats().getLastBufferSize());
+    return proposal;
   }
 
   /** The last step of a LearnerHandler before it syncs its learner, and the first that knows the learner's zxid. */

@@ -59,6 +59,8 @@ final class ExtendedPeer extends QuorumPeer {
     if (state == ZabState.BROADCAST) {
       deadNodeWatch.recordStartOfService();
       stepDown.recordStartOfService();
+      if (follower != null) LogBacklog.limit(follower, this);
+      if (observer != null && getSyncEnabled()) LogBacklog.limit(observer, this);
     }
     super.setZabState(state);
   }
@@ -85,6 +87,10 @@ final class ExtendedPeer extends QuorumPeer {
   protected Leader makeLeader(FileTxnSnapLog files) throws IOException {
     ExtendedLeaderServer server = new ExtendedLeaderServer(files, this, (TrackedDatabase) getZkDb());
     return new ExtendedLeader(this, server);
+  }
+
+  long getSyncLimitMs() {
+    return (long) getTickTime() * getSyncLimit();
   }
 
   /** Checks whether the voters among these servers are a quorum. Any thread may call this. */

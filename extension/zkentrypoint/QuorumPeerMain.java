@@ -20,13 +20,13 @@ public final class QuorumPeerMain {
   private QuorumPeerMain() {}
 
   public static void main(String[] args) throws Throwable {
-    String mainClass = Boolean.getBoolean("zkentrypoint.tlsOnly") ? args[0] : "zkentrypoint.ExtendedServer";
+    String mainClass = Boolean.getBoolean("zkentrypoint.standalone") ? args[0] : "zkentrypoint.ExtendedServer";
     try {
       // A server without TLS must not depend on Netty's jars.
       boolean servesTls = Boolean.getBoolean("zkentrypoint.servesTls");
       linkClasses(servesTls);
       checkServerFields();
-      if (servesTls) selectConnectionFactory();
+      selectConnectionFactory(servesTls);
     } catch (Exception | LinkageError error) {
       Throwable cause = error instanceof InvocationTargetException ? error.getCause() : error;
       // The supervisor looks for this line (src/config/extension.ts).
@@ -61,9 +61,9 @@ public final class QuorumPeerMain {
     load("zkentrypoint.ZooKeeperInternals").getDeclaredMethod("checkServerFields").invoke(null);
   }
 
-  private static void selectConnectionFactory() throws ReflectiveOperationException {
-    load("zkentrypoint.tls.NettyInternals").getDeclaredMethod("checkMembers").invoke(null);
-    load("zkentrypoint.FactorySelection").getDeclaredMethod("install").invoke(null);
+  private static void selectConnectionFactory(boolean withTls) throws ReflectiveOperationException {
+    if (withTls) load("zkentrypoint.tls.NettyInternals").getDeclaredMethod("checkMembers").invoke(null);
+    load("zkentrypoint.FactorySelection").getDeclaredMethod("install", boolean.class).invoke(null, withTls);
   }
 
   private static Class<?> load(String name) throws ClassNotFoundException {

@@ -9,6 +9,7 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.zookeeper.server.ConnectionBean;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.ZooKeeperServerBean;
@@ -22,12 +23,20 @@ import org.apache.zookeeper.server.quorum.LearnerHandler;
 final class ZooKeeperInternals {
   /** Leader.PING, the type of the packets that a leader and its learners exchange to show that they are alive. */
   static final int PING = 5;
+  /** The packets that carry a transaction to a follower and to an observer. */
+  static final int PROPOSAL = 2;
+  static final int INFORM = 8;
 
   /** The archive from which a learner reads the packets of its leader. */
   private static final String LEARNER_INPUT = "leaderIs";
   /** The archives through which the leader exchanges packets with one learner. */
   private static final String HANDLER_INPUT = "ia";
   private static final String HANDLER_OUTPUT = "oa";
+  /** The size of the packets that the leader has yet to send to one learner. */
+  private static final String HANDLER_QUEUE_SIZE = "queuedPacketsSize";
+  /** The caches of serialized replies, in ZooKeeperServer. */
+  private static final String DATA_CACHE = "readResponseCache";
+  private static final String CHILDREN_CACHE = "getChildrenResponseCache";
   /** The paths of the znodes that ZooKeeper deletes by itself, in DataTree. */
   private static final String EPHEMERALS = "ephemerals";
   private static final String CONTAINERS = "containers";
@@ -40,6 +49,9 @@ final class ZooKeeperInternals {
     Learner.class.getDeclaredField(LEARNER_INPUT);
     LearnerHandler.class.getDeclaredField(HANDLER_INPUT);
     LearnerHandler.class.getDeclaredField(HANDLER_OUTPUT);
+    LearnerHandler.class.getDeclaredField(HANDLER_QUEUE_SIZE);
+    ZooKeeperServer.class.getDeclaredField(DATA_CACHE);
+    ZooKeeperServer.class.getDeclaredField(CHILDREN_CACHE);
     DataTree.class.getDeclaredField(EPHEMERALS);
     DataTree.class.getDeclaredField(CONTAINERS);
     DataTree.class.getDeclaredField(TTLS);
@@ -51,7 +63,16 @@ final class ZooKeeperInternals {
     ((Collection<?>) readChecked(DataTree.class, TTLS, tree)).clear();
   }
 
-  // ZooKeeper passes no packet to a method that can be overridden, so Ping wraps these archives.
+  static long getQueuedBytes(LearnerHandler handler) {
+    return ((Number) readChecked(LearnerHandler.class, HANDLER_QUEUE_SIZE, handler)).longValue();
+  }
+
+  static void setResponseCaches(ZooKeeperServer server, ResponseCache data, ResponseCache children) {
+    writeChecked(ZooKeeperServer.class, DATA_CACHE, server, data);
+    writeChecked(ZooKeeperServer.class, CHILDREN_CACHE, server, children);
+  }
+
+  // ZooKeeper passes no packet to a method that can be overridden, so Ping and LogBacklog wrap these archives.
 
   static InputArchive getInput(Learner learner) {
     return (InputArchive) readChecked(Learner.class, LEARNER_INPUT, learner);

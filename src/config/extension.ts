@@ -1,7 +1,7 @@
 /**
  * Decides whether the server runs with the Java extension (the directory extension/ of the repository), which lets a
- * leader sync followers from its transaction log and serve without writing a snapshot first, and makes TLS connections
- * cheap.
+ * leader sync followers from its transaction log and serve without writing a snapshot first, slows down greedy
+ * clients, and makes TLS connections cheap.
  */
 
 import { createFinding, type Finding } from '../findings/finding.ts';
@@ -10,7 +10,6 @@ import { formatZooKeeperVersion, isNewerReleaseLine, NEWEST_TESTED_VERSION } fro
 import type { Machine } from './machine.ts';
 import type { ZooCfgInput } from './render/entry.ts';
 import type { ExtensionChoice, PlanInput } from './render/plan-input.ts';
-import { usesNetty } from './settings/tls.ts';
 
 /** The Java version that scripts/build-extension compiles for. */
 const MIN_JAVA_VERSION = 11;
@@ -21,20 +20,18 @@ export const EXTENSION_FAILURE_PATTERN = /^the zk-entrypoint extension was not l
 
 /**
  * Returns the extension's jar, or the reason why it is not used. A standalone server has neither a leader nor
- * followers, so it runs only the part of the extension that handles TLS connections.
+ * followers, so it runs only the part of the extension that handles client connections.
  */
 export function chooseExtension(
   machine: Pick<Machine, 'findExtension'>,
   input: ZooCfgInput,
   javaVersion: number | undefined,
-): Pick<PlanInput, 'extension' | 'tlsOnlyExtensionJar'> {
+): Pick<PlanInput, 'extension' | 'standaloneExtensionJar'> {
   const { settings, ensemble } = input;
   if (ensemble === undefined) return {};
   if (ensemble.members.length > 1 || settings.membership !== 'static')
     return { extension: findUsableExtension(machine, input, javaVersion) };
-  return usesNetty(settings)
-    ? { tlsOnlyExtensionJar: findUsableExtension(machine, input, javaVersion)?.jar }
-    : {};
+  return { standaloneExtensionJar: findUsableExtension(machine, input, javaVersion)?.jar };
 }
 
 /** Returns undefined if the installation is unknown. */

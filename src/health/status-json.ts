@@ -92,6 +92,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       leaseLapseSeconds: leaseLapseMs >= REPORTED_LAPSE_MS ? Math.floor(leaseLapseMs / 1_000) : undefined,
       rejectedTlsClients: readCounter('zk_tls_handshake_rejected') || undefined,
       turnedAwayTlsClients: readCounter('zk_tls_handshake_exceeded') || undefined,
+      disconnectedSlowClients: readCounter('zk_slow_clients_disconnected') || undefined,
       certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
         name,
         expiresAt: new Date(expiresAtMs).toJSON(),

@@ -36,6 +36,8 @@ export const StatusInfoSchema = v.object({
   rejectedTlsClients: lenient(CountSchema),
   /** How many TLS clients were turned away since the start, because too many were waiting. Present only with `?verbose`. */
   turnedAwayTlsClients: lenient(CountSchema),
+  /** How many clients were disconnected since the start, because they made no progress. Present only with `?verbose`. */
+  disconnectedSlowClients: lenient(CountSchema),
   /** Whom each port admits. */
   access: lenient(listOf(PortAccessSchema, MAX_PORTS)),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */

@@ -16,6 +16,8 @@ const BENCHMARK_NAMES = [
   'size',
   'steady',
   'tls',
+  'typical',
+  'greedy',
   'reconnect',
   'dead-node',
   'kafka',
@@ -51,6 +53,8 @@ const ON_REQUEST: readonly BenchmarkName[] = [
   'size',
   'steady',
   'tls',
+  'typical',
+  'greedy',
   'reconnect',
   'dead-node',
   'kafka',
@@ -58,8 +62,19 @@ const ON_REQUEST: readonly BenchmarkName[] = [
 ];
 const BENCHMARKS_BY_FLAG = {
   znodes: ['size', 'steady', 'tls', 'inspect'],
-  rounds: ['size', 'steady', 'tls', 'reconnect', 'dead-node', 'kafka', 'solr', 'inspect'],
-  set: ['size', 'steady', 'tls', 'reconnect', 'dead-node', 'kafka', 'solr'],
+  rounds: [
+    'size',
+    'steady',
+    'tls',
+    'typical',
+    'greedy',
+    'reconnect',
+    'dead-node',
+    'kafka',
+    'solr',
+    'inspect',
+  ],
+  set: ['size', 'steady', 'tls', 'typical', 'greedy', 'reconnect', 'dead-node', 'kafka', 'solr'],
   without: ['steady'],
 } as const;
 

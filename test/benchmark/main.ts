@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { measureKafka, measureSolr } from './applications.ts';
 import { measureDeadNode } from './dead-node.ts';
 import { type BenchFlags, type BenchmarkName, parseBenchFlags } from './flags.ts';
+import { measureGreedyClients } from './greedy.ts';
 import { measureImageSize } from './image-size.ts';
 import { measureInspect } from './inspect.ts';
 import type { Setup } from './measure.ts';
@@ -13,6 +14,7 @@ import { measureRestoreOverExec } from './restore-exec.ts';
 import { measureAtSize } from './size.ts';
 import { measureExitDelay, measureTimeToExec, measureTimeToFirstResponse } from './startup.ts';
 import { measureSteadyState } from './steady.ts';
+import { measureTypicalLoad } from './typical.ts';
 import { measureRestartGaps, measureScalingGaps } from './write-gaps.ts';
 
 const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlags) => Promise<Row[]>>> = {
@@ -30,6 +32,8 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   size: measureAtSize,
   steady: measureSteadyState,
   tls: (setup, flags) => measureSteadyState(setup, flags, { hasTls: true }),
+  typical: measureTypicalLoad,
+  greedy: measureGreedyClients,
   reconnect: measureReconnections,
   'dead-node': measureDeadNode,
   kafka: measureKafka,

@@ -1,4 +1,4 @@
-/** The servers that the benchmark `reconnect` compares. */
+/** The servers that the benchmarks `reconnect`, `typical` and `greedy` compare. */
 import { createEntrypointLauncher, type Launcher } from '../support/local-ensemble/launch.ts';
 import { PRODUCTION_SETTINGS, type Setup } from './measure.ts';
 import { launchPlainServer } from './plain-server.ts';
@@ -27,6 +27,7 @@ export function listContenders(setup: Setup, tls: TlsSetup, variables: Readonly<
       launch: launchPlainServer(setup, HEAP_MIB, { JVMFLAGS }, tls.buildPlainConfig),
       client: tls.client,
     },
+    plainPlaintext: { name: 'zkServer.sh', launch: launchPlainServer(setup, HEAP_MIB, { JVMFLAGS }) },
   } satisfies Record<string, Contender>;
 }
 

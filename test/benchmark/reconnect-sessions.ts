@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sendFourLetterCommand } from '../../src/zookeeper/io/four-letter-client.ts';
-import { capCpu } from '../support/cpu-cap.ts';
+import { capCpu } from '../support/cgroups.ts';
 import { startEnsemble } from '../support/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { sendSignal } from '../support/local-ensemble/processes.ts';

@@ -17,6 +17,7 @@ export const request = {
     build(21, text(path), text(data), OPEN_ACL, int(5), long(ttlMs)),
   delete: (path: string) => build(2, text(path), int(-1)),
   exists: (path: string, watches = false) => build(3, text(path), Buffer.of(Number(watches))),
+  getData: (path: string, watches = false) => build(4, text(path), Buffer.of(Number(watches))),
   setData: (path: string, data: string, version = -1) => build(5, text(path), text(data), int(version)),
   setAcl: (path: string) => build(7, text(path), OPEN_ACL, int(-1)),
   sync: (path: string) => build(9, text(path)),

@@ -31,8 +31,8 @@ export class PacketConnection {
   readonly closed: Promise<void>;
   onPacket: (packet: Buffer) => void = () => {};
 
-  constructor(server: Server, secureContext: SecureContext | undefined, localAddress: string) {
-    const socket = connectTcp({ ...server, localAddress, noDelay: true });
+  constructor(server: Server, secureContext: SecureContext | undefined, localAddress?: string) {
+    const socket = connectTcp({ ...server, ...(localAddress && { localAddress }), noDelay: true });
     // The clients share the machine with the servers, so they save the CPU time of verifying them.
     this.socket = secureContext ? connectTls({ socket, secureContext, rejectUnauthorized: false }) : socket;
     this.closed = new Promise((resolve) => this.socket.on('error', () => {}).once('close', () => resolve()));
@@ -83,7 +83,7 @@ export class PacketConnection {
 
 const NO_SESSION: Buffer = Buffer.concat([long(0), int(16), Buffer.alloc(16)]);
 
-export const buildRead = (path: string): Buffer[] => [int(1), int(OP.getData), text(path), Buffer.of(0)];
+const buildRead = (path: string): Buffer[] => [int(1), int(OP.getData), text(path), Buffer.of(0)];
 
 /** Returns a loopback address of its own for each index, so that maxClientCnxns does not apply. */
 export const getClientAddress = (index: number): string =>

@@ -8,7 +8,7 @@ import { type ConnectionOptions, connect } from 'node:tls';
 import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseMntr } from '../../src/zookeeper/four-letter/mntr.ts';
 import { sendFourLetterCommand } from '../../src/zookeeper/io/four-letter-client.ts';
-import { createLocalEnsemble } from './local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from './local-ensemble/ensemble.ts';
 import type { Launcher } from './local-ensemble/launch.ts';
 import type { LocalMember } from './local-ensemble/member.ts';
 import { queryMemberProbe } from './local-ensemble/member-actions.ts';
@@ -53,10 +53,18 @@ export function createPki() {
 
 interface TlsServerOptions {
   readonly size?: number;
+  /** How many of the last members are observers. */
+  readonly observers?: number;
   /** Further lines of zoo.cfg, which may replace the default ones. */
   readonly config?: Readonly<Record<string, string>>;
   readonly flags?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** Replaces `createLocalEnsemble`, for members that have their own network. */
+  readonly createEnsemble?: (options: {
+    size: number;
+    observers: number;
+    launch: Launcher;
+  }) => Promise<LocalEnsemble>;
   readonly wrapLaunch?: (launch: Launcher) => Launcher;
 }
 
@@ -64,7 +72,7 @@ export type TlsServers = Awaited<ReturnType<typeof startTlsServers>>;
 
 /** Starts members that read PEM key stores, and waits until they are ready. The caller must close them. */
 export async function startTlsServers(pki: Pki, options: TlsServerOptions = {}) {
-  const { size = 1, flags = '', wrapLaunch = (launch) => launch } = options;
+  const { size = 1, observers = 0, flags = '', wrapLaunch = (launch) => launch } = options;
   const { ports, release } = await reservePortBlock(1);
   const port = ports[0] as number;
   const [keyStore, trustStore] = ['keys', 'trust'].map((name) =>
@@ -76,13 +84,14 @@ export async function startTlsServers(pki: Pki, options: TlsServerOptions = {}) 
   };
   replace(keyStore, pki.readKeyStore('server'));
   replace(trustStore, pki.text('ca.crt'));
-  const ensemble = await createLocalEnsemble({
+  const ensemble = await (options.createEnsemble ?? createLocalEnsemble)({
     size,
+    observers,
     launch: wrapLaunch((spec) => {
       const config = {
         serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
         secureClientPort: port,
-        secureClientPortAddress: `127.0.0.${spec.id}`,
+        secureClientPortAddress: spec.memberAddresses[spec.id - 1]?.host,
         'ssl.keyStore.location': keyStore,
         'ssl.trustStore.location': trustStore,
         ...options.config,

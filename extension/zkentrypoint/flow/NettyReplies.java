@@ -17,10 +17,11 @@ import java.util.Queue;
  * <p>Threads: only its event loop.
  */
 public final class NettyReplies extends ChannelDuplexHandler {
-  private static final int SLICE_BYTES = 16 << 10;
   /** How many slices are sent before other connections get their turn. */
   private static final int SLICES_PER_TURN = 8;
 
+  private final Flow flow;
+  private final Runnable abort;
   private final Queue<Reply> replies = new ArrayDeque<>();
   private long queuedBytes;
   /** Set while a slice waits for the socket. */
@@ -28,19 +29,29 @@ public final class NettyReplies extends ChannelDuplexHandler {
   private boolean isSending;
   private boolean isScheduled;
 
+  public NettyReplies(Flow flow, Runnable abort) {
+    this.flow = flow;
+    this.abort = abort;
+  }
+
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     ByteBuf bytes = (ByteBuf) message;
     int length = bytes.readableBytes();
     replies.add(new Reply(bytes, promise));
     queuedBytes += length;
+    flow.recordQueued(length < 2 * Integer.BYTES ? 0 : bytes.getInt(bytes.readerIndex() + Integer.BYTES), length);
     if (!context.channel().isActive()) discard();
   }
 
   /** Replies that follow each other closely share a slice, and so a TLS record and a system call. */
   @Override
   public void flush(ChannelHandlerContext context) {
-    sendLater(context);
+    if (flow.expectsReplies()) {
+      sendLater(context);
+    } else {
+      send(context);
+    }
   }
 
   @Override
@@ -80,7 +91,7 @@ public final class NettyReplies extends ChannelDuplexHandler {
   }
 
   private void sendSlice(ChannelHandlerContext context) {
-    int length = (int) Math.min(queuedBytes, SLICE_BYTES);
+    int length = (int) Math.min(queuedBytes, Transport.SLICE_BYTES);
     ByteBuf slice = context.alloc().ioBuffer(length, length);
     List<ChannelPromise> completed = new ArrayList<>();
     while (!replies.isEmpty()) {
@@ -99,6 +110,7 @@ public final class NettyReplies extends ChannelDuplexHandler {
         completed.forEach(promise -> promise.tryFailure(write.cause()));
         return;
       }
+      flow.recordSent(length);
       completed.forEach(ChannelPromise::trySuccess);
       send(context);
     });
@@ -107,7 +119,7 @@ public final class NettyReplies extends ChannelDuplexHandler {
   /** ZooKeeper ignores a failed write, so its client would wait for the reply forever. */
   private void fail(ChannelHandlerContext context, Throwable cause) {
     if (context.channel().isActive()) context.fireExceptionCaught(cause);
-    context.close();
+    abort.run();
     discard();
   }
 

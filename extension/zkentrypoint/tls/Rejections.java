@@ -2,13 +2,13 @@ package zkentrypoint.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.metrics.Counter;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ServerMetrics;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.ClientLog;
 
 /**
  * Counts the TLS clients that do not get in, and logs one line for each, at a limited rate.
@@ -23,8 +23,8 @@ final class Rejections {
   /** Unlike ZooKeeper's unsuccessful_handshake, this means the same on every server that has it. */
   private final Counter rejected =
       ServerMetrics.getMetrics().getMetricsProvider().getRootContext().getCounter("tls_handshake_rejected");
-  private final LogLimit rejectionLog = new LogLimit(10);
-  private final LogLimit overloadLog = new LogLimit(1);
+  private final ClientLog rejectionLog = new ClientLog(10);
+  private final ClientLog overloadLog = new ClientLog(1);
 
   Rejections(ServerCnxnFactory factory) {
     this.factory = factory;
@@ -44,7 +44,8 @@ final class Rejections {
     if (omitted == null) return;
     String subject = ClientSubject.find(cause);
     String certificate = subject == null ? "" : " with the subject \"" + escape(subject) + "\"";
-    LOG.warn("Rejected the TLS client {}{}: {}{}", format(client), certificate, escape(explain(cause)), omitted);
+    String address = ClientLog.format(client);
+    LOG.warn("Rejected the TLS client {}{}: {}{}", address, certificate, escape(explain(cause)), omitted);
     LOG.debug("The cause of that rejection", cause);
   }
 
@@ -52,7 +53,8 @@ final class Rejections {
     ServerMetrics.getMetrics().TLS_HANDSHAKE_EXCEEDED.add(1);
     String omitted = overloadLog.admit();
     if (omitted == null) return;
-    LOG.warn("Turned away the TLS client {}: too many handshakes are waiting for CPU time{}", format(client), omitted);
+    String address = ClientLog.format(client);
+    LOG.warn("Turned away the TLS client {}: too many handshakes are waiting for CPU time{}", address, omitted);
   }
 
   private static String explain(Throwable error) {
@@ -66,44 +68,9 @@ final class Rejections {
     return reason.contains(detail) ? reason : reason + ": " + detail;
   }
 
-  private static String format(InetSocketAddress client) {
-    String host = client.getAddress().getHostAddress();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + client.getPort();
-  }
-
   /** A client chooses its subject, so it must not be able to add lines to the log, or to flood it. */
   private static String escape(String text) {
     String shortened = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
     return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
-  }
-
-  /** Allows a number of lines in every ten seconds. */
-  private static final class LogLimit {
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private final int maxLines;
-    private long periodEndNanos = System.nanoTime();
-    private int lines;
-    private long omittedLines;
-
-    LogLimit(int maxLines) {
-      this.maxLines = maxLines;
-    }
-
-    /** Returns null if the line must be omitted. Otherwise, returns a remark about the omitted ones, to append to it. */
-    synchronized String admit() {
-      if (System.nanoTime() - periodEndNanos >= 0) {
-        periodEndNanos = System.nanoTime() + PERIOD_NANOS;
-        lines = 0;
-      }
-      if (lines == maxLines) {
-        omittedLines++;
-        return null;
-      }
-      lines++;
-      String remark = omittedLines == 0 ? "" : " (" + omittedLines + " earlier clients were not logged)";
-      omittedLines = 0;
-      return remark;
-    }
   }
 }

@@ -35,8 +35,8 @@ export interface PlanInput {
   /** The path of the class data sharing (CDS) archive, which shortens JVM startup, if there is one. */
   readonly classArchive?: string | undefined;
   readonly extension?: ExtensionChoice | undefined;
-  /** The extension's jar, for a standalone server that uses it only for its TLS connections. */
-  readonly tlsOnlyExtensionJar?: string | undefined;
+  /** The extension's jar, for a standalone server that uses it only for its client connections. */
+  readonly standaloneExtensionJar?: string | undefined;
   /**
    * Says whether the server bootstraps, joins or resumes an ensemble with dynamic membership. If this field is
    * undefined, as in the `render` command, the files are rendered for a new ensemble.

@@ -11,6 +11,8 @@ const SessionLoadSchema = v.object({
   lastOperation: v.string(),
   /** True if the connection was opened during the measurement. */
   isNew: v.boolean(),
+  /** Present if flow control held back its requests during the measurement. */
+  isSlowed: v.optional(v.boolean()),
 });
 
 const MemberLoadSchema = v.object({
@@ -58,6 +60,8 @@ interface ClientLoad {
   readonly newSessionsPerSecond: number;
   readonly outstanding: number;
   readonly watches: number | null;
+  /** Present if one of its sessions was slowed down. */
+  readonly isSlowed?: true;
 }
 
 /** The JSON output of `top`. */
@@ -98,6 +102,7 @@ export function buildLoadReport(
       newSessionsPerSecond: Math.round(10 * (newSessionRates.get(address) ?? 0)) / 10,
       outstanding: sum((session) => session.outstanding),
       watches: sessions.some(({ watches }) => watches === null) ? null : sum((session) => session.watches),
+      ...(sessions.some(({ isSlowed }) => isSlowed) && { isSlowed: true }),
     };
   });
   const measure = (client: ClientLoad) => client.requestsPerSecond + client.newSessionsPerSecond;

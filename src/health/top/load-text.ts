@@ -76,6 +76,7 @@ function formatClients({ clients, intervalMs }: LoadReport, requestRate: number,
     (client) => client.newSessionsPerSecond || client.newConnections,
     (client) => client.outstanding,
     (client) => client.watches ?? 0,
+    (client) => Number(client.isSlowed ?? false),
   );
   const rows = shown.map((client) => [
     formatRate(client.requestsPerSecond),
@@ -83,7 +84,8 @@ function formatClients({ clients, intervalMs }: LoadReport, requestRate: number,
     formatRate(client.newSessionsPerSecond || (1_000 * client.newConnections) / intervalMs),
     formatCount(client.outstanding),
     formatKnown(client.watches),
-    client.pod === null ? client.address : `${client.pod} (${client.address})`,
+    (client.pod === null ? client.address : `${client.pod} (${client.address})`) +
+      (client.isSlowed ? ', slowed down' : ''),
   ]);
   const sumRates = (loads: typeof clients) => sum(loads, (client) => client.requestsPerSecond);
   const addRest = (rate: number, label: string) => rows.push([formatRate(rate), '-', '-', '-', '-', label]);

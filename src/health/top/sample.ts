@@ -7,6 +7,8 @@ interface ConnectionSample {
   readonly outstanding: number;
   readonly watches: number | null;
   readonly lastOperation: string;
+  /** For how long flow control has held back its requests. */
+  readonly slowedMs: number;
 }
 
 /** The counters of a server at one moment. */
@@ -33,7 +35,7 @@ export function parseSample(text: string): ServerSample | string {
     ([, address = '', count]) => [shortenAddress(address), Number(count)] as const,
   );
   const connections = select('connection').map(
-    ([, session, address = '', port, requests, outstanding, watches, operation = '']) => {
+    ([, session, address = '', port, requests, outstanding, watches, operation = '', slowedMs = 0]) => {
       const connection: ConnectionSample = {
         session: `0x${session}`,
         address: shortenAddress(address),
@@ -41,6 +43,7 @@ export function parseSample(text: string): ServerSample | string {
         outstanding: Math.max(0, Number(outstanding)),
         watches: Number(watches) < 0 ? null : Number(watches),
         lastOperation: OPERATION_NAMES[operation] ?? operation.toLowerCase(),
+        slowedMs: Number(slowedMs),
       };
       return [`${session} ${port}`, connection] as const;
     },
@@ -81,10 +84,11 @@ export function compareSamples(member: string, before: ServerSample, after: Serv
   // A counter starts again after an election, or a reset with `crst` or `srst`.
   const toRate = (now: number, earlier = 0) =>
     Math.round((10 * (now >= earlier ? now - earlier : now)) / seconds) / 10;
-  const sessions = [...after.connections].map(([key, { requests, ...connection }]) => ({
+  const sessions = [...after.connections].map(([key, { requests, slowedMs, ...connection }]) => ({
     ...connection,
     requestsPerSecond: toRate(requests, before.connections.get(key)?.requests),
     isNew: !before.connections.has(key),
+    ...(slowedMs > (before.connections.get(key)?.slowedMs ?? 0) && { isSlowed: true }),
   }));
   const newSessions = [...after.opened]
     .map(([address, count]) => ({ address, perSecond: toRate(count, before.opened.get(address)) }))

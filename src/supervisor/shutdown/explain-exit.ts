@@ -245,7 +245,8 @@ export function createOomKillFinding(config: ResolvedConfig, { limitBytes = 0 }:
 /** Reads the newest logs only if the heap was exhausted, and the extension did not limit the cache. */
 function measureUnboundedCommitLog({ member, resolution }: ExitEvidence, exit: JvmExit): number | undefined {
   const { input, settings } = member.state.member.config;
-  const isBounded = input.extension?.jar !== undefined && !member.state.observation.hasExtensionFailed;
+  const extensionJar = input.extension?.jar ?? input.standaloneExtensionJar;
+  const isBounded = extensionJar !== undefined && !member.state.observation.hasExtensionFailed;
   if (isBounded || exit.exitCode !== OUT_OF_MEMORY_EXIT_CODE) return undefined;
   return measureCommitLog(settings.dataLogDir, readCommitLogCount(resolution.validationInput)).projectedBytes;
 }

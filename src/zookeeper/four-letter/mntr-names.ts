@@ -93,6 +93,8 @@ const MNTR_COUNTER_KEYS = [
   'revalidate_count',
   'sessionless_connections_expired',
   'skip_learner_request_to_next_processor_count',
+  // The Java extension adds this key.
+  'slow_clients_disconnected',
   'snapshot_error_count',
   'snapshot_rate_limited_count',
   'stale_replies',

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { capCpu } from '../../support/cgroups.ts';
 import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
-import { capCpu } from '../../support/cpu-cap.ts';
 import { stop } from '../../support/local-ensemble/member-actions.ts';
 import {
   getTestJavaHome,

@@ -35,7 +35,6 @@ describe('the Java extension', () => {
 
   it.each<[Variables, MachineDescription, string | undefined]>([
     [{ ZK_EXTENSION: 'false' }, {}, undefined],
-    [{ ZK_REPLICAS: '1' }, {}, undefined],
     [{}, { release: '3.4.13' }, 'not tested with ZooKeeper 3.4.13'],
     [{}, { release: '3.11.0' }, 'not tested with ZooKeeper 3.11.0'],
     [{}, { javaRelease: 'JAVA_VERSION="1.8.0_402"' }, 'needs Java 11'],
@@ -49,13 +48,14 @@ describe('the Java extension', () => {
   it.each<[Variables, string[]]>([
     [{}, []],
     [NETTY, ['servesTls']],
-    [{ ...NETTY, ZK_REPLICAS: '1' }, ['servesTls', 'tlsOnly']],
+    [{ ZK_REPLICAS: '1' }, ['standalone']],
+    [{ ...NETTY, ZK_REPLICAS: '1' }, ['servesTls', 'standalone']],
     [{ ...NETTY, ZK_REPLICAS: '1', ZK_EXTENSION: 'false' }, []],
-  ])('handles the TLS connections, also of a standalone server: %j', async (variables, expected) => {
+  ])('handles the client connections, also of a standalone server: %j', async (variables, expected) => {
     const { args } = await resolve(variables);
-    expect(args.flatMap((arg) => /^-Dzkentrypoint\.(servesTls|tlsOnly)=true/.exec(arg)?.[1] ?? [])).toEqual(
-      expected,
-    );
+    expect(
+      args.flatMap((arg) => /^-Dzkentrypoint\.(servesTls|standalone)=true/.exec(arg)?.[1] ?? []),
+    ).toEqual(expected);
   });
 
   it.each<[Variables]>([[NETTY], [{ ...NETTY, ZK_EXTENSION: 'false' }]])(
@@ -65,6 +65,19 @@ describe('the Java extension', () => {
       expect(args.join(' ')).not.toMatch(/MaxDirectMemory/i);
     },
   );
+
+  it.each<[Variables, string[]]>([
+    [{}, ['maxTransactionBytes=2097150', 'extrasize=33554432']],
+    [{ ZK_REPLICAS: '1' }, ['maxTransactionBytes=2097150', 'extrasize=33554432']],
+    [{ JVMFLAGS: '-Djute.maxbuffer=50000000' }, ['maxTransactionBytes=100000000']],
+    [{ ZK_EXTRA_CONFIG: 'jute.maxbuffer.extrasize=2048' }, ['maxTransactionBytes=1050623']],
+    [{ ZK_EXTENSION: 'false' }, []],
+  ])('writes only what plain ZooKeeper reads, but can read more: %j', async (variables, expected) => {
+    const { args } = await resolve({ ...variables, ZK_HEAP_SIZE: '512m' }, { release: '3.9.6' });
+    expect(args.flatMap((arg) => /(maxTransactionBytes|extrasize)=.*/.exec(arg)?.[0] ?? [])).toEqual(
+      expected,
+    );
+  });
 
   it.each<[Variables, boolean]>([
     [{}, false],

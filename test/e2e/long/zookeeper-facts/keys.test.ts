@@ -51,7 +51,9 @@ it('every `mntr` metric name that zk-entrypoint uses exists in the newest ZooKee
   const strings = new Set(extractClassStrings(home, /^org\/apache\/zookeeper\/server\//));
   // ZooKeeper builds the per-namespace keys at runtime, and the extension adds two keys, so they are not in the jar.
   const literalKeys = [...MNTR_METRIC_NAMES.keys()].filter(
-    (key) => !key.endsWith('_per_namespace') && !['lease_lapse_ms', 'tls_handshake_rejected'].includes(key),
+    (key) =>
+      !key.endsWith('_per_namespace') &&
+      !['lease_lapse_ms', 'slow_clients_disconnected', 'tls_handshake_rejected'].includes(key),
   );
   const missing = literalKeys.filter((key) => !strings.has(key) && !strings.has(`zk_${key}`));
   if (version === formatZooKeeperVersion(NEWEST_TESTED_VERSION))

@@ -1,24 +1,28 @@
 package org.apache.zookeeper.server;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import zkentrypoint.flow.NettyReplies;
+import zkentrypoint.ServerSetup;
+import zkentrypoint.flow.Transport;
 import zkentrypoint.tls.NettyInternals;
 import zkentrypoint.tls.TlsPort;
 
 /**
- * ZooKeeper's Netty connection factory, with a {@link TlsPort} in front of it. This class is in ZooKeeper's package
+ * ZooKeeper's Netty connection factory, with flow control and a {@link TlsPort}. This class is in ZooKeeper's package
  * because its superclass has neither a public constructor nor public handlers. Check it against each new release.
  */
 public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
-  private static final AttributeKey<NettyServerCnxn> CONNECTION = AttributeKey.valueOf("NettyServerCnxn");
+  static final AttributeKey<NettyServerCnxn> CONNECTION = AttributeKey.valueOf("NettyServerCnxn");
+  private static final String OWN_HANDLER = "servercnxnfactory";
 
   /** These fields are set before the port opens. The first is null on a plaintext port. */
   private TlsPort tlsPort;
@@ -32,12 +36,21 @@ public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
     tracksReads = NettyInternals.tracksReads(this);
     ownInitializer = bootstrap.config().childHandler();
     if (secure || NettyInternals.isUnified(this)) tlsPort = new TlsPort(this);
+    bootstrap.childOption(ChannelOption.SO_SNDBUF, Transport.SEND_BUFFER_BYTES);
+    // A connection that waits keeps its last read on the heap. The other two sizes are Netty's defaults.
+    bootstrap.childOption(ChannelOption.RCVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, Transport.SLICE_BYTES));
     bootstrap.childHandler(tlsPort != null ? tlsPort : new ChannelInitializer<Channel>() {
       @Override
       protected void initChannel(Channel channel) {
         addOwnHandlers(channel);
       }
     });
+  }
+
+  @Override
+  public void startup(ZooKeeperServer server, boolean startsServer) throws IOException, InterruptedException {
+    if (startsServer) ServerSetup.prepareStandalone(server);
+    super.startup(server, startsServer);
   }
 
   /** ZooKeeper calls this when the member leaves its quorum. */
@@ -53,16 +66,16 @@ public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
     return server != null && server.isRunning();
   }
 
-  /** Adds the handlers that ZooKeeper would have added by itself. */
+  /** Adds the handlers that ZooKeeper would have added by itself, and flow control. */
   public void addOwnHandlers(Channel channel) {
-    channel.pipeline().addLast(ownInitializer).addBefore("servercnxnfactory", null, new NettyReplies());
+    channel.pipeline().addLast(ownInitializer).addBefore(OWN_HANDLER, null, new NettyConnection());
   }
 
   /** Adds ZooKeeper's handlers around another TLS handler, and a filter that follows it. */
   public void addHandlers(Channel channel, SslHandler tls, ChannelHandler filter) {
     ChannelPipeline pipeline = channel.pipeline();
     if (tracksReads) pipeline.addLast(readIssuedTrackingHandler);
-    pipeline.addLast("ssl", tls).addLast(filter).addLast(new NettyReplies()).addLast("servercnxnfactory", channelHandler);
+    pipeline.addLast("ssl", tls).addLast(filter).addLast(new NettyConnection()).addLast(OWN_HANDLER, channelHandler);
   }
 
   /** With port unification, ZooKeeper leaves the authentication to its DualModeSslHandler, which is absent here. */

@@ -1,0 +1,43 @@
+package zkentrypoint;
+
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the log lines about clients to a number in every ten seconds.
+ *
+ * <p>Threads: any. Its monitor guards its fields.
+ */
+public final class ClientLog {
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final int maxLines;
+  private long periodEndNanos = System.nanoTime();
+  private int lines;
+  private long omittedLines;
+
+  public ClientLog(int maxLines) {
+    this.maxLines = maxLines;
+  }
+
+  public static String format(InetSocketAddress client) {
+    String host = client.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + client.getPort();
+  }
+
+  /** Returns null if the line must be omitted. Otherwise, returns a remark about the omitted ones, to append to it. */
+  public synchronized String admit() {
+    if (System.nanoTime() - periodEndNanos >= 0) {
+      periodEndNanos = System.nanoTime() + PERIOD_NANOS;
+      lines = 0;
+    }
+    if (lines == maxLines) {
+      omittedLines++;
+      return null;
+    }
+    lines++;
+    String remark = omittedLines == 0 ? "" : " (" + omittedLines + " earlier clients were not logged)";
+    omittedLines = 0;
+    return remark;
+  }
+}

@@ -1,0 +1,61 @@
+package zkentrypoint;
+
+import org.apache.zookeeper.server.quorum.LearnerHandler;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
+ * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
+ *
+ * <p>Threads: only the PrepRequestProcessor.
+ */
+final class ProposalPacer {
+  private static final long SLOWING_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long MAX_BYTES = 2 * SLOWING_BYTES;
+  private static final int CHECK_INTERVAL_BYTES = 64 << 10;
+  /** The leader's log queue holds the request and the packet of each transaction too. */
+  private static final int LOG_COPIES = 2;
+  private static final int PACKET_OVERHEAD_BYTES = 64;
+
+  private final ExtendedLeader leader;
+  private final ExtendedPeer peer;
+  private final LogBacklog log;
+  private long uncheckedBytes;
+
+  ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
+    this.leader = leader;
+    this.peer = peer;
+    log = new LogBacklog(leader.server.database);
+  }
+
+  /** Called after each proposal, before ZooKeeper passes it to the log. */
+  void pace(long zxid, int bytes) {
+    while (log.isFull() && leader.server.isRunning()) LogBacklog.pause();
+    log.add(zxid, (long) LOG_COPIES * bytes);
+    uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
+    if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
+    // At this rate, a learner that reads nothing reaches the limit after syncLimit, when ZooKeeper would drop it too.
+    long maxWaitMs = uncheckedBytes * peer.getSyncLimitMs() / (MAX_BYTES - SLOWING_BYTES);
+    uncheckedBytes = 0;
+    for (long waitedMs = 0; hasSlowLearner() && waitedMs < maxWaitMs; waitedMs += LogBacklog.POLL_INTERVAL_MS) {
+      LogBacklog.pause();
+    }
+  }
+
+  private boolean hasSlowLearner() {
+    boolean isAnySlow = false;
+    for (LearnerHandler learner : leader.getLearners()) {
+      long bytes = ZooKeeperInternals.getQueuedBytes(learner);
+      bytes += (long) PACKET_OVERHEAD_BYTES * learner.getQueuedPackets().size();
+      if (bytes > MAX_BYTES) {
+        LoggerFactory.getLogger(ProposalPacer.class).warn(
+            "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
+            learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
+        learner.shutdown();
+      } else if (bytes > SLOWING_BYTES) {
+        isAnySlow = true;
+      }
+    }
+    return isAnySlow;
+  }
+}

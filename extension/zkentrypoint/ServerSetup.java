@@ -1,0 +1,36 @@
+package zkentrypoint;
+
+import org.apache.zookeeper.server.ResponseCache;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import zkentrypoint.flow.BoundedResponseCache;
+
+/**
+ * Bounds the caches of the servers that ZooKeeper creates itself. The connection factories call it, because every kind
+ * of server passes through them.
+ */
+public final class ServerSetup {
+  private ServerSetup() {}
+
+  /** Call this before a standalone server loads its data. */
+  public static void prepareStandalone(ZooKeeperServer server) {
+    if (server.getZKDatabase() != null) return;
+    server.setZKDatabase(new BoundedDatabase(server.getTxnLogFactory()) {
+      @Override
+      long estimateTreeBytes() {
+        return getDataTree().cachedApproximateDataSize();
+      }
+    });
+  }
+
+  /** Call this for each new connection. The server is null if the member has no quorum. */
+  public static synchronized void boundResponseCaches(ZooKeeperServer server) {
+    if (server == null) return;
+    ResponseCache data = server.getReadResponseCache();
+    ResponseCache children = server.getGetChildrenResponseCache();
+    if (data == null || children == null || data instanceof BoundedResponseCache) return;
+    ZooKeeperInternals.setResponseCaches(
+        server,
+        new BoundedResponseCache(data.getCacheSize(), "getData"),
+        new BoundedResponseCache(children.getCacheSize(), "getChildren"));
+  }
+}

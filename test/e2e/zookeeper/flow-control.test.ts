@@ -1,0 +1,180 @@
+/** Greedy clients on small members. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
+import { type GreedyServers, listSetups, startGreedyServers } from '../../support/greedy-servers.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { isLongTestRun } from '../../support/long.ts';
+import {
+  CLOSE_SESSION,
+  CONNECTION_LOSS,
+  countFailures,
+  PipeliningClient,
+  SlowLink,
+} from '../../support/pipelining-client.ts';
+import { request } from '../../support/raw-client.ts';
+import { waitForServingMembers } from '../../support/real-members.ts';
+import { getClientAddress } from '../../support/session-swarm.ts';
+import { hasExtension, readCounter } from '../../support/tls-server.ts';
+import { int, text } from '../../support/transactions.ts';
+
+const WRITES = isLongTestRun ? 3_000 : 1_000;
+const SHORT_SESSION_MS = 9_000;
+
+const { largeRead, itemRead, listing, largeWrite } = GREEDY_REQUESTS;
+const SETUPS = listSetups(['NIO', 'follower'], ['TLS', 'standalone']);
+
+describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role) => {
+  let servers: GreedyServers;
+  let addressCount = 0;
+
+  async function open(timeoutMs = 120_000) {
+    const address = getClientAddress(addressCount++);
+    const client = await PipeliningClient.open(servers.endpoint, { localAddress: address, timeoutMs });
+    onTestFinished(() => client.close());
+    return Object.assign(client, { address });
+  }
+
+  const readWarnings = () =>
+    servers.member
+      .readLog()
+      .match(/ (WARN|ERROR) .*/g)
+      ?.join('\n') ?? '';
+  const countDisconnected = () => readCounter(servers.member, 'slow_clients_disconnected');
+  const logged = (action: string, address: string) =>
+    new RegExp(`${action} the client ${address.replaceAll('.', '\\.')}:\\d+ \\(session 0x`);
+
+  const besidePoliteClient: GreedyServers['besidePoliteClient'] = (...args) =>
+    servers.besidePoliteClient(...args);
+
+  beforeAll(async () => {
+    servers = await startGreedyServers(transport, role);
+  });
+  afterAll(() => servers?.close());
+
+  it('sends a cache 100 MB of pipelined reads on its first connection', () =>
+    besidePoliteClient(async () => {
+      const cache = await open();
+      cache.readThrough(new SlowLink(400));
+      expect(countFailures(await cache.sendMany(10_000, itemRead))).toBe(0);
+    }));
+
+  it('disconnects only a client that asks for 1,000 large listings and stops reading, and names it', () =>
+    besidePoliteClient(async () => {
+      const stalled = await open(SHORT_SESSION_MS);
+      stalled.connection.socket.pause();
+      const replies = stalled.sendMany(1_000, listing);
+      await expect.poll(() => readWarnings()).toMatch(logged('Disconnecting', stalled.address));
+      const resumed = await PipeliningClient.open(servers.endpoint, { credentials: stalled.credentials });
+      resumed.close();
+      stalled.connection.socket.resume();
+      expect((await replies).at(-1)?.error).toBe(CONNECTION_LOSS);
+      expect(await countDisconnected()).toBe(1);
+    }));
+
+  it('carries out a burst of asynchronous writes of 400 kB', () =>
+    besidePoliteClient(async () => {
+      const writer = await open();
+      const replies = await writer.sendMany(WRITES, largeWrite);
+      expect(countFailures(replies)).toBe(0);
+    }));
+
+  it('keeps the session of a slowed client whose pings are stuck, and the order of its replies and events', () =>
+    besidePoliteClient(async () => {
+      const slow = await open(SHORT_SESSION_MS);
+      expect((await slow.send(request.create('/lock', '', 1))).error).toBe(0);
+      // Each reply takes longer than the session timeout.
+      const speedUp = slow.readThrough(new SlowLink(0.7));
+      const watch = slow.send(request.exists('/signal', true));
+      const before = slow.sendMany(8, largeRead);
+      const trigger = slow.send(request.create('/signal', '', 1));
+      const after = slow.sendMany(1_000, request.exists('/lock'));
+      await sleep(1.5 * SHORT_SESSION_MS);
+      expect(readWarnings()).toMatch(logged('Slowing down', slow.address));
+      speedUp();
+      await watch;
+      expect(await before).toEqual(Array(8).fill(expect.objectContaining({ error: 0, eventsBefore: 0 })));
+      expect(await trigger).toMatchObject({ error: 0, eventsBefore: 1 });
+      expect(countFailures(await after)).toBe(0);
+      await slow.send(CLOSE_SESSION);
+    }));
+
+  it('answers the pings of a client that waits for memory, which stalled readers and writers give back', async () => {
+    const crowd = await Promise.all(Array.from({ length: 24 }, () => open(SHORT_SESSION_MS)));
+    const waiting = await open();
+    await besidePoliteClient(async () => {
+      for (const [index, stalled] of crowd.entries()) {
+        const { socket } = stalled.connection;
+        socket.pause();
+        if (index > 0) void stalled.sendMany(100, largeRead);
+        // This is the beginning of a write of 400 kB. Pings would count as more of it.
+        else socket.write(Buffer.concat([int(400_000), int(1), int(5)]), () => socket.cork());
+      }
+      await sleep(1_000);
+      const read = waiting.send(largeRead).then(({ error }) => [error, waiting.answeredPings]);
+      waiting.ping();
+      expect(await read).toEqual([0, 1]);
+      await expect.poll(() => readWarnings()).toMatch(/it has not sent the rest of a request/);
+    });
+    for (const stalled of crowd) stalled.close();
+  });
+
+  it('disconnects a watcher that falls too far behind, and not one that keeps up', () =>
+    besidePoliteClient(async () => {
+      const [behind, current, writer] = await Promise.all([open(), open(), open()]);
+      const path = `/${'w'.repeat(50_000)}`;
+      await writer.send(request.create(path, '', 1));
+      for (const watcher of [behind, current]) {
+        await watcher.send(request.sync('/'));
+        await watcher.send({ type: 106, body: Buffer.concat([text(path), int(0)]) });
+      }
+      behind.connection.socket.pause();
+      const disconnected = await countDisconnected();
+      expect(countFailures(await writer.sendMany(1_000, request.setData(path, '')))).toBe(0);
+      await expect.poll(() => current.events.length).toBe(1_000);
+      expect(await countDisconnected()).toBe(disconnected + 1);
+      behind.connection.socket.resume();
+      await behind.connection.closed;
+      await writer.send(CLOSE_SESSION);
+    }));
+
+  it('refuses one read whose reply would exhaust the heap, and keeps the connection', () =>
+    besidePoliteClient(async () => {
+      const client = await open();
+      const readMany = (count: number) => ({ ...request.multi(Array(count).fill(largeRead)), type: 22 });
+      expect((await client.send(readMany(60))).error).toBe(-8);
+      expect((await client.send(readMany(5))).bytes).toBeGreaterThan(5_000_000);
+    }));
+
+  it('ends the session of a client that leaves without waiting for its replies', async () => {
+    const [leaving, other] = await Promise.all([open(), open()]);
+    await leaving.send(request.create('/leaving', '', 1));
+    void leaving.sendMany(50, request.getData('/small'));
+    void leaving.send(CLOSE_SESSION);
+    leaving.connection.socket.end();
+    await expect
+      .poll(async () => (await other.send(request.exists('/leaving'))).error, { timeout: 60_000 })
+      .toBe(-101);
+  });
+
+  if (role !== 'standalone')
+    it('keeps the quorum through a burst of large writes while another member is paused', async () => {
+      const { members, member, roles } = servers;
+      const paused = members.find(
+        (other) => other !== member && roles.get(other) === 'follower',
+      ) as LocalMember;
+      const pid = paused.jvmPid() as number;
+      await besidePoliteClient(
+        async () => {
+          const writer = await open();
+          process.kill(pid, 'SIGSTOP');
+          const replies = await writer.sendMany(500, largeWrite);
+          process.kill(pid, 'SIGCONT');
+          expect(countFailures(replies)).toBe(0);
+        },
+        members.filter((other) => other !== paused),
+      );
+      await waitForServingMembers(paused);
+      expect(paused.jvmPid()).toBe(pid);
+    });
+});
