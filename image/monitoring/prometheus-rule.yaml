@@ -24,6 +24,14 @@ spec:
             description: 'If there is no leader, check that the pods are running and look for election errors in their logs. If there are several leaders, compare the server lists of the members.'
             action: 'If there is no leader, check that the pods are running and look for election errors in their logs. If there are several leaders, compare the server lists of the members.'
             runbook_url: docs/runbook.md#zookeepernotoneleader
+        - alert: ZooKeeperRepeatedElections
+          expr: 'max by (namespace, job) (zk_entrypoint_repeated_elections{}) > 0'
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $labels.namespace }}/{{ $labels.job }}: the ensemble keeps electing leaders'
+            description: 'Run zk-entrypoint status, and look in the logs of the members for the reason why they leave their leader.'
+            action: 'Run zk-entrypoint status, and look in the logs of the members for the reason why they leave their leader.'
+            runbook_url: docs/runbook.md#zookeeperrepeatedelections
         - alert: ZooKeeperWritesBlocked
           expr: 'max by (namespace, job) (zk_entrypoint_writes_blocked_seconds{}) > 30'
           labels: { severity: critical }

@@ -66,6 +66,30 @@ tests:
       - eval_time: 14m
         alertname: ZooKeeperNotOneLeader
         exp_alerts: []
+  - name: ZooKeeperRepeatedElections fires
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_repeated_elections{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x10 1x20' }
+      - { series: 'zk_entrypoint_repeated_elections{namespace="shop",job="zookeeper",pod="zk-1",instance="zk-1:8090"}', values: '0x30' }
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: ZooKeeperRepeatedElections
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, severity: critical }
+            exp_annotations:
+              summary: 'shop/zookeeper: the ensemble keeps electing leaders'
+              description: 'Run zk-entrypoint status, and look in the logs of the members for the reason why they leave their leader.'
+              action: 'Run zk-entrypoint status, and look in the logs of the members for the reason why they leave their leader.'
+              runbook_url: docs/runbook.md#zookeeperrepeatedelections
+  - name: ZooKeeperRepeatedElections does not fire during a rolling restart
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_repeated_elections{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x10 stale _ 0x18' }
+      - { series: 'zk_entrypoint_repeated_elections{namespace="shop",job="zookeeper",pod="zk-1",instance="zk-1:8090"}', values: '0x13 stale _ 0x15' }
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: ZooKeeperRepeatedElections
+        exp_alerts: []
   - name: ZooKeeperDataDiffers fires for the odd member, although some comparisons have no result
     interval: 1m
     input_series:

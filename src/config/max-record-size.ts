@@ -1,3 +1,4 @@
+import { isKeySupportedBy } from '../zookeeper/config-keys.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import { getUserValue } from './render/entry.ts';
 import type { PlanInput } from './render/plan-input.ts';
@@ -14,4 +15,12 @@ export function getMaxRecordBytes(input: PlanInput): number {
   const defaultExtraBytes = hasFeature(input.distribution.version, 'digestsInFiles') ? maxBufferBytes : 0;
   const extraBytes = Number(getUserValue('jute.maxbuffer.extrasize', input) ?? defaultExtraBytes);
   return maxBufferBytes + Math.max(MIN_EXTRA_BYTES, extraBytes);
+}
+
+/** Checks whether the server closes a session with one transaction that lists all its ephemeral paths, however many. */
+export function mayWriteOversizedClose(input: PlanInput): boolean {
+  const key = 'closeSessionTxn.enabled';
+  const listsPaths =
+    isKeySupportedBy(input.distribution.version, key) && !/^false$/i.test(getUserValue(key, input) ?? '');
+  return listsPaths && input.extension?.jar === undefined;
 }

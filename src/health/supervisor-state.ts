@@ -229,3 +229,8 @@ export function incrementCounter(
   counter.count += 1;
   counter.totalMs += tookMs;
 }
+
+/** Checks for the findings about repeated elections, and about a record that causes them. */
+export function indicatesRepeatedElections(findings: readonly { readonly code: string }[]): boolean {
+  return findings.some(({ code }) => code === 'ZK-PEER-021' || code === 'ZK-PEER-022');
+}

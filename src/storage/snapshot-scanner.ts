@@ -52,8 +52,8 @@ export interface DanglingAcls {
 export interface ZnodeVisitor {
   /** The path is the range from `start` to `end` of `bytes`, which the next chunk overwrites. It is empty for the root. */
   visitPath(bytes: Uint8Array, start: number, end: number, dataBytes: number): void;
-  /** `owner` is the session of an ephemeral znode. */
-  visitOwner(owner: bigint | undefined): void;
+  /** `owner` is the session of an ephemeral znode. `sequence` counts the children that were ever created (cversion). */
+  visitOwner(owner: bigint | undefined, sequence: number): void;
 }
 
 /**
@@ -187,6 +187,7 @@ const SESSION_ENTRY_BYTES = 12;
 const CZXID_OFFSET = 8;
 const MZXID_OFFSET = 16;
 const MTIME_OFFSET = 32;
+const CVERSION_OFFSET = 44;
 const AVERSION_OFFSET = 48;
 const EPHEMERAL_OWNER_OFFSET = 52;
 const PZXID_OFFSET = 60;
@@ -448,7 +449,7 @@ class DataTreeParser {
         offset: this.#windowOffset + offset,
       });
     const owner = this.#trackEphemeralOwner(view, offset + EPHEMERAL_OWNER_OFFSET);
-    this.#visitor?.visitOwner(owner);
+    this.#visitor?.visitOwner(owner, view.getUint32(offset + CVERSION_OFFSET));
     if (this.#isConfigZnode) return;
     this.#trackHighestZxid(view, offset + CZXID_OFFSET);
     this.#trackHighestZxid(view, offset + MZXID_OFFSET);

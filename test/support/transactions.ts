@@ -69,12 +69,27 @@ export function encodeOperations(firstZxid: number, operations: readonly Operati
 
 /** Encodes a snapshot. The znodes must be in depth-first order, and the root is added. Only the ACL with id 1 exists. */
 export function encodeTree(
-  znodes: readonly (readonly [path: string, data?: string, owner?: bigint, aclId?: number])[],
+  znodes: readonly (readonly [
+    path: string,
+    data?: string,
+    owner?: bigint,
+    aclId?: number,
+    sequence?: number,
+  ])[],
 ): Buffer {
   const bytes = Buffer.concat([
     ...[Buffer.from('ZKSN'), int(2), long(-1), int(0), int(1), long(1), OPEN_ACL],
-    ...[[''] as const, ...znodes].map(([path, data = '', owner = 0n, aclId = 1]) =>
-      Buffer.concat([text(path), text(data), long(aclId), Buffer.alloc(44), long(owner), long(0)]),
+    ...[[''] as const, ...znodes].map(([path, data = '', owner = 0n, aclId = 1, sequence = 0]) =>
+      Buffer.concat([
+        text(path),
+        text(data),
+        long(aclId),
+        Buffer.alloc(36),
+        int(sequence),
+        int(0),
+        long(owner),
+        long(0),
+      ]),
     ),
     text('/'),
   ]);

@@ -1,9 +1,12 @@
+import { getMaxRecordBytes, mayWriteOversizedClose } from '../../config/max-record-size.ts';
 import { quoteShellArgument } from '../../config/render/plan.ts';
+import type { PlanInput } from '../../config/render/plan-input.ts';
 import { getSystemProperty } from '../../config/validation/effective-values.ts';
 import { type PluginContext, parsePluginContext } from '../../health/ensemble/pod-states.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { formatHistory } from '../../storage/contents/history-text.ts';
 import { type Coverage, formatContents } from '../../storage/contents/summary-text.ts';
+import type { SummaryOptions } from '../../storage/contents/tree-summary.ts';
 import { locateData } from '../../storage/io/locate-data.ts';
 import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
 import { escapeControlChars } from '../../util/escape.ts';
@@ -17,6 +20,7 @@ import { printJson, printLines } from '../output.ts';
 
 type Flags = FlagsOf<'inspect'>;
 type Read = <Result extends Coverage>(read: (source: DataSource) => Promise<Result>) => Promise<Result>;
+type SizeLimits = Pick<SummaryOptions, 'maxBufferBytes' | 'maxRecordBytes'>;
 
 /** The default of jute.maxbuffer (BinaryInputArchive). */
 const DEFAULT_MAX_BUFFER_BYTES = 0xfffff;
@@ -31,7 +35,7 @@ export async function inspect(path: string, flags: Flags): Promise<number> {
     undefined,
     plugin.volumes && LOW_MEMORY_EXIT_CODE,
   );
-  const run = (findFiles: () => FoundFiles, maxBufferBytes: number) => {
+  const run = (findFiles: () => FoundFiles, sizeLimits: SizeLimits) => {
     // A record that a running server is writing can look corrupt, so a problem must show twice.
     const read: Read = async (readSource) => {
       const result = await readSource({ ...findFiles(), onChunk });
@@ -39,10 +43,11 @@ export async function inspect(path: string, flags: Flags): Promise<number> {
     };
     return flags.history
       ? printHistory(read, path, flags, plugin)
-      : printContents(read, path, maxBufferBytes, flags);
+      : printContents(read, path, sizeLimits, flags);
   };
   const { from, ...configFlags } = flags;
-  if (from !== undefined) return withFilesFrom(from, (find) => run(find, DEFAULT_MAX_BUFFER_BYTES));
+  if (from !== undefined)
+    return withFilesFrom(from, (find) => run(find, getSizeLimits(DEFAULT_MAX_BUFFER_BYTES)));
   // Other errors in the settings are ignored, because they may be why the member is down.
   const { resolution, startedAs } = await loadLocalConfig(configFlags);
   const { settings, validationInput } = resolution;
@@ -50,18 +55,30 @@ export async function inspect(path: string, flags: Flags): Promise<number> {
   const maxBufferBytes = Number(getSystemProperty(validationInput, 'jute.maxbuffer')?.value);
   return run(
     () => findMemberFiles(directories),
-    maxBufferBytes > 0 ? maxBufferBytes : DEFAULT_MAX_BUFFER_BYTES,
+    getSizeLimits(
+      maxBufferBytes > 0 ? maxBufferBytes : DEFAULT_MAX_BUFFER_BYTES,
+      resolution.unvalidatedConfig?.input,
+    ),
   );
+}
+
+/** Without the server's settings, jute.maxbuffer.extrasize is assumed to have its default, which doubles the limit. */
+function getSizeLimits(maxBufferBytes: number, input?: PlanInput): SizeLimits {
+  if (input === undefined) return { maxBufferBytes, maxRecordBytes: 2 * maxBufferBytes };
+  return {
+    maxBufferBytes,
+    maxRecordBytes: mayWriteOversizedClose(input) ? getMaxRecordBytes(input) : undefined,
+  };
 }
 
 async function printContents(
   read: Read,
   path: string,
-  maxBufferBytes: number,
+  sizeLimits: SizeLimits,
   flags: Flags,
 ): Promise<number> {
   const { limit = DEFAULT_LIMITS.rankings, output } = flags;
-  const { report, problems } = await read((source) => readContents(source, { path, limit, maxBufferBytes }));
+  const { report, problems } = await read((source) => readContents(source, { path, limit, ...sizeLimits }));
   if (report === undefined)
     throw new CliError(
       ExitCode.noAnswer,

@@ -187,6 +187,22 @@ export const ensembleCodes = {
       "This member's data and the data of the other voters do not come from the same sequence of writes, so neither is simply a newer version of the other. There are three usual causes: the other voters lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this member's volume is left over from an earlier installation. If this member joined, ZooKeeper would overwrite one set of data with the other, or mix the two. If it formed a quorum of its own instead, clients would see two different sets of data. It therefore does not join until you choose which data to keep.",
     fix: "To keep this member's data, back it up with `zk-entrypoint backup`, and restore that archive into the ensemble. To keep the data of the other voters instead, run `zk-entrypoint restore --join` in this member's container. That command moves this member's data to the directory zk-entrypoint.set-aside on its volume (the quarantine), so that the member can sync from the others. If ZooKeeper is already running in this member, stop it first with `zk-entrypoint hold --without-quorum`, and start it again afterwards with `zk-entrypoint release`.",
   },
+  'ZK-PEER-021': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The ensemble keeps electing leaders',
+    cause:
+      'In the last 10 minutes, this member has seen more elections than a rolling restart and a failover can cause. Each election disconnects all clients, although the members serve in between.',
+    fix: 'Follow "Repeated elections" in docs/troubleshooting.md. The warning ends by itself within 10 minutes of the last election.',
+  },
+  'ZK-PEER-022': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A record from the leader is too large',
+    cause:
+      'ZooKeeper left its leader with the error "Unreasonable length". Without the Java extension, the transaction that ends a session lists all its ephemeral paths. If the followers cannot read it, they elect another leader, which tries again. The error also occurs if the members have different values of `jute.maxbuffer`.',
+    fix: 'Set `jute.maxbuffer.extrasize` in `ZK_EXTRA_CONFIG` on all members to the value in the message, and restart them. Keep the setting, because the transaction logs then contain that record.',
+  },
   'ZK-PEER-017': {
     severity: 'warning',
     strict: 'never',

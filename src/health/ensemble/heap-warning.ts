@@ -15,12 +15,15 @@ import type { MemberDetails } from './member-details.ts';
  * of two thirds of the heap. The sizes in docs/performance.md stay below half of the heap.
  */
 const WARNING_SHARE = 0.6;
-/** A watch has its own copy of the path, and at least two map entries (WatchManager). */
-const WATCH_BYTES = 200;
+/**
+ * A watch has its own copy of the path, two map entries and a set of watchers (WatchManager). A class histogram shows 280
+ * to 340 bytes for paths of 20 to 60 characters. Watches that share their path take less, but leaked ones rarely do.
+ */
+const WATCH_BYTES = 330;
 
 /**
  * Warns if the live data nears the heap size. The heap in use cannot tell that, because it includes garbage. The counts
- * give a lower bound, and a recent full collection also reveals what they omit, such as the commit log.
+ * give an estimate, and a recent full collection also reveals what they omit, such as the commit log.
  */
 export function describeHeapPressure(
   members: readonly {
@@ -55,7 +58,7 @@ export function describeHeapPressure(
   if (fullest === undefined || fullest.share < WARNING_SHARE) return [];
   const { name, znodes, dataBytes, watches, heapBytes, share, isCacheLikely, sufficientBytes } = fullest;
   return [
-    `Live data fills at least ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
+    `Live data fills about ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
     isCacheLikely && sufficientBytes > heapBytes
       ? `The znodes and watches explain only part of that. The likely cause is large writes, because ZooKeeper caches its last ${MIN_COMMIT_LOG_COUNT} transactions whatever their size. Fix: run ${program} inspect to see the heap that they need. ${formatSize(sufficientBytes)} suffices for writes of up to 1 MiB.`
       : `Fix: run ${program} inspect to see which znodes have grown, or ${program} top for the watches, and delete what is not needed or raise the heap.`,

@@ -2,6 +2,7 @@ import { formatProblem } from '../../findings/finding.ts';
 import { isLogStalled } from '../../quorum/stall-report.ts';
 import { suggestServiceCheck } from '../../quorum/startup/headless-service.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
+import { indicatesRepeatedElections } from '../supervisor-state.ts';
 import { hasConflictingData, type MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
 
@@ -36,6 +37,11 @@ interface QuorumVerdict {
 export function areAllMembersHealthy(members: readonly MemberSummary[]): boolean {
   const leaderCount = members.filter(({ mode }) => mode === 'leader').length;
   return leaderCount <= 1 && members.every(({ problems }) => problems.length === 0);
+}
+
+/** Checks whether elections keep recurring. That is no problem of a member, so it holds up no operation. */
+export function isUnstable(members: readonly MemberSummary[]): boolean {
+  return members.some(({ details }) => indicatesRepeatedElections(details?.findings ?? []));
 }
 
 /** Checks whether no write can commit although the servers run. `tolerated` is how many voters may be missing. */
@@ -217,6 +223,9 @@ function describeNonServingEnsemble(members: readonly MemberSummary[], counts: Q
 /** Returns the next steps for an ensemble that has no quorum. */
 function suggestRecovery(members: readonly MemberSummary[], quorumSize: number): string[] {
   const voters = members.filter(({ votes }) => votes);
+  // A former leader has that record in its own log, so it seems to be loading its data, but never finishes.
+  if (voters.some(({ details }) => details?.findings.some(({ code }) => code === 'ZK-PEER-022')))
+    return ['the members cannot read a record that is too large, so apply the fix for ZK-PEER-022'];
   const electingVoters = voters.filter(({ elects }) => elects);
   const syncingVoters = voters.filter(({ details }) => details?.activity !== undefined);
   const startingVoters = voters.filter(({ starts }) => starts);
@@ -276,7 +285,7 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
 function formatHealth(members: readonly MemberSummary[], scaling?: Scaling): string {
   // The ensemble has fewer members than it appears to have, until someone completes or undoes the scale-down.
   if (members.some(({ removed, stops }) => removed && !stops)) return 'degraded';
-  if (areAllMembersHealthy(members)) return 'healthy';
+  if (areAllMembersHealthy(members)) return isUnstable(members) ? 'unstable' : 'healthy';
   const changingNames = [...(scaling?.joining ?? []), ...(scaling?.removed ?? [])];
   // The leader reports that it is not in sync while a new member syncs from it.
   const isExplained = ({ name, problems, mode, synced }: MemberSummary) =>

@@ -13,7 +13,7 @@ import type { MemberDetails } from './member-details.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { describeScaling } from './membership.ts';
 import { getPodName } from './pod-states.ts';
-import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
+import { areAllMembersHealthy, describeQuorum, isUnstable } from './quorum-verdict.ts';
 
 type Resources = NonNullable<MemberDetails['resources']>;
 
@@ -94,7 +94,8 @@ export function buildStatusView(
   // Kubernetes knows better why a pod does not respond than a failed connection does.
   const hasPodCause = (member: MemberSummary) =>
     !member.hasAnswered && podCauses.some(({ pod }) => pod === getPodName(member));
-  const toneWithQuorum = areAllMembersHealthy(members) && podCauses.length === 0 ? 'good' : 'warn';
+  const toneWithQuorum =
+    areAllMembersHealthy(members) && !isUnstable(members) && podCauses.length === 0 ? 'good' : 'warn';
   const tone = quorum.exists ? toneWithQuorum : 'bad';
   const [configurationSummary, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
   const attention: StatusEntry[] = [
@@ -115,7 +116,7 @@ export function buildStatusView(
       text: capitalize(
         label
           ? headline.replace(/^[^:]*/, label)
-          : headline.replace(/^healthy/, podCauses.length === 0 ? '$&' : 'degraded'),
+          : headline.replace(/^(healthy|unstable)/, podCauses.length === 0 ? '$&' : 'degraded'),
       ),
       tone: label ? 'warn' : tone,
     },

@@ -9,7 +9,7 @@ import type {
   SupervisorSnapshot,
   VolumeUsage,
 } from '../supervisor-state.ts';
-import { SUPERVISOR_PHASES } from '../supervisor-state.ts';
+import { indicatesRepeatedElections, SUPERVISOR_PHASES } from '../supervisor-state.ts';
 import {
   defineMetrics,
   formatExposition,
@@ -115,6 +115,10 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
     zk_entrypoint_without_quorum_seconds: [
       toSeconds(timeWithoutQuorumMs),
       'How long this member has been without quorum, or 0 if it has quorum.',
+    ],
+    zk_entrypoint_repeated_elections: [
+      indicatesRepeatedElections(state.findings),
+      'Whether this member has seen repeated leader elections in the last 10 minutes.',
     ],
     zk_entrypoint_members: [
       member && memberCountSamples,

@@ -11,8 +11,9 @@ import { formatSize, MIB } from '../../util/units.ts';
 import { HEAP_TO_COMMIT_LOG_RATIO, MIN_COMMIT_LOG_COUNT } from '../../zookeeper/commit-log.ts';
 import {
   estimateHeapBytes,
+  MAX_SEQUENCE,
   MIN_SHARE,
-  NEAR_MAX_BUFFER,
+  NEAR_LIMIT,
   type Subtree,
   type TreeSummary,
 } from './tree-summary.ts';
@@ -35,6 +36,7 @@ export interface ContentsReport extends Coverage, TreeSummary {
   /** The time of the last transaction, if a log has it. */
   readonly time: string | null;
   readonly maxBufferBytes: number;
+  readonly maxRecordBytes: number | null;
 }
 
 export function formatContents(report: ContentsReport): string[] {
@@ -87,6 +89,8 @@ export function formatContents(report: ContentsReport): string[] {
       ]),
     ),
     ...formatMaxBufferWarning(report),
+    ...formatSessionWarning(report),
+    ...formatSequenceWarning(report),
     ...formatCommitLog(report),
   ];
 }
@@ -150,9 +154,9 @@ function listSubtreeRows(tree: Subtree, totalBytes: number, branch: string, inde
 function formatMaxBufferWarning({ nearMaxBuffer, maxBufferBytes }: ContentsReport): string[] {
   const rows = nearMaxBuffer.flatMap(({ path, dataBytes, childListBytes }) =>
     Object.entries({ value: dataBytes, 'child list': childListBytes })
-      .filter(([, bytes]) => bytes > NEAR_MAX_BUFFER * maxBufferBytes)
+      .filter(([, bytes]) => bytes > NEAR_LIMIT * maxBufferBytes)
       .map(([part, bytes]) => [
-        `${Math.floor((100 * bytes) / maxBufferBytes)}%`,
+        formatPercentage(bytes, maxBufferBytes),
         formatSize(bytes),
         part,
         shortenPath(path),
@@ -163,4 +167,42 @@ function formatMaxBufferWarning({ nearMaxBuffer, maxBufferBytes }: ContentsRepor
     ['OF LIMIT', 'SIZE', 'PART', 'PATH'],
     rows,
   );
+}
+
+function formatSessionWarning({ nearMaxRecord, maxRecordBytes }: ContentsReport): string[] {
+  if (nearMaxRecord.length === 0 || maxRecordBytes === null) return [];
+  return [
+    ...formatTable(
+      `WARNING: a session cannot end if its ephemeral paths exceed ${formatCount(maxRecordBytes)} bytes`,
+      ['OF LIMIT', 'SIZE', 'SESSION'],
+      nearMaxRecord.map(({ pathListBytes, session }) => [
+        formatPercentage(pathListBytes, maxRecordBytes),
+        formatSize(pathListBytes),
+        session,
+      ]),
+    ),
+    ...formatParagraph(
+      'This concerns servers without the Java extension. Before you stop the client, see "Repeated elections" in docs/troubleshooting.md.',
+    ),
+  ];
+}
+
+function formatSequenceWarning({ nearMaxSequence }: ContentsReport): string[] {
+  if (nearMaxSequence.length === 0) return [];
+  return [
+    ...formatTable(
+      `WARNING: sequential creates fail once a parent's counter is ${formatCount(MAX_SEQUENCE)}`,
+      ['OF LIMIT', 'COUNTER', 'PATH'],
+      nearMaxSequence.map(({ path, sequence }) => [
+        formatPercentage(sequence, MAX_SEQUENCE),
+        formatCount(sequence),
+        shortenPath(path),
+      ]),
+    ),
+    'See "Reset a sequence counter" in docs/inspect.md.',
+  ];
+}
+
+function formatPercentage(value: number, limit: number): string {
+  return `${Math.floor((100 * value) / limit)}%`;
 }

@@ -23,7 +23,14 @@ export interface RankedZnode {
 interface EphemeralOwner {
   readonly session: string;
   ephemerals: number;
+  /** The size of their paths in the transaction that closes the session (CloseSessionTxn). */
+  pathListBytes: number;
   readonly example: string;
+}
+
+interface SequenceCounter {
+  readonly path: string;
+  readonly sequence: number;
 }
 
 export interface TreeSummary extends Subtree {
@@ -34,6 +41,10 @@ export interface TreeSummary extends Subtree {
   readonly mostEphemerals: readonly EphemeralOwner[];
   /** The znodes whose value or child list is near jute.maxbuffer, or above it. */
   readonly nearMaxBuffer: readonly RankedZnode[];
+  /** The sessions whose ephemeral paths are near the size limit of a transaction, or above it. */
+  readonly nearMaxRecord: readonly EphemeralOwner[];
+  /** The parents that have used most of their sequence numbers, according to the snapshot. */
+  readonly nearMaxSequence: readonly SequenceCounter[];
 }
 
 export interface SummaryOptions {
@@ -41,9 +52,13 @@ export interface SummaryOptions {
   /** The length of each ranking. */
   readonly limit: number;
   readonly maxBufferBytes: number;
+  /** The largest transaction that the server can read. Undefined if a session of any size can end. */
+  readonly maxRecordBytes?: number | undefined;
 }
 
-export const NEAR_MAX_BUFFER = 0.8;
+export const NEAR_LIMIT = 0.8;
+/** The counter is a signed 32-bit integer (PrepRequestProcessor). */
+export const MAX_SEQUENCE = 2 ** 31 - 1;
 /** Roughly what the objects of one znode take in a 64-bit JVM: a DataNode, its Stat, two strings and two map entries. */
 const ZNODE_OVERHEAD_BYTES = 300;
 /** Smaller subtrees are reported only at the top level. */
@@ -114,17 +129,27 @@ export class TreeSummarizer implements TreeListener {
   readonly #mostChildren: Ranking<RankedZnode>;
   readonly #largest: Ranking<RankedZnode>;
   readonly #nearMaxBuffer: Ranking<RankedZnode>;
+  readonly #nearMaxRecord: Ranking<EphemeralOwner>;
+  readonly #nearMaxSequence: Ranking<SequenceCounter>;
 
-  constructor({ path, limit, maxBufferBytes }: SummaryOptions) {
+  constructor({ path, limit, maxBufferBytes, maxRecordBytes = Number.POSITIVE_INFINITY }: SummaryOptions) {
     this.#scope = Buffer.from(path === '/' ? '' : path);
     this.#limit = limit;
     this.#topLevel = new Ranking(limit, 0);
     this.#mostChildren = new Ranking(limit, 0);
     this.#largest = new Ranking(limit, 0);
-    this.#nearMaxBuffer = new Ranking(limit, NEAR_MAX_BUFFER * maxBufferBytes);
+    this.#nearMaxBuffer = new Ranking(limit, NEAR_LIMIT * maxBufferBytes);
+    this.#nearMaxRecord = new Ranking(limit, NEAR_LIMIT * maxRecordBytes);
+    this.#nearMaxSequence = new Ranking(limit, NEAR_LIMIT * MAX_SEQUENCE);
   }
 
-  enter(path: Buffer, pathBytes: number, dataBytes: number, owner: bigint | undefined): void {
+  enter(
+    path: Buffer,
+    pathBytes: number,
+    dataBytes: number,
+    owner: bigint | undefined,
+    sequence: number,
+  ): void {
     if (
       this.#depth < 0 &&
       (pathBytes !== this.#scope.length || this.#scope.compare(path, 0, pathBytes) !== 0)
@@ -139,16 +164,20 @@ export class TreeSummarizer implements TreeListener {
     level.znodes = 1;
     level.subtrees = undefined;
     this.#heapBytesSoFar += estimateHeapBytes(level);
+    if (sequence > this.#nearMaxSequence.threshold)
+      this.#nearMaxSequence.add(sequence, { path: decodePath(path, level), sequence });
     if (owner === undefined) return;
     this.#ephemerals += 1;
-    const known = this.#owners.get(owner);
-    if (known !== undefined) known.ephemerals += 1;
-    else
-      this.#owners.set(owner, {
-        session: formatSessionId(owner),
-        ephemerals: 1,
-        example: decodePath(path, level),
-      });
+    const totals = this.#owners.get(owner) ?? {
+      session: formatSessionId(owner),
+      ephemerals: 0,
+      pathListBytes: 0,
+      example: decodePath(path, level),
+    };
+    this.#owners.set(owner, totals);
+    totals.ephemerals += 1;
+    // Each path has a length field of four bytes.
+    totals.pathListBytes += pathBytes + 4;
   }
 
   leave(path: Buffer): void {
@@ -192,6 +221,7 @@ export class TreeSummarizer implements TreeListener {
         .sort(compareByHeap)
         .slice(0, SUBTREES_PER_LIMIT * limit),
     );
+    for (const owner of this.#owners.values()) this.#nearMaxRecord.add(owner.pathListBytes, owner);
     return {
       ...keepOnly(candidates, shown),
       ephemerals: this.#ephemerals,
@@ -200,6 +230,8 @@ export class TreeSummarizer implements TreeListener {
       largestZnodes: this.#largest.list(),
       mostEphemerals: [...this.#owners.values()].sort((a, b) => b.ephemerals - a.ephemerals).slice(0, limit),
       nearMaxBuffer: this.#nearMaxBuffer.list(),
+      nearMaxRecord: this.#nearMaxRecord.list(),
+      nearMaxSequence: this.#nearMaxSequence.list(),
     };
   }
 

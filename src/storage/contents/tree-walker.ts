@@ -4,7 +4,13 @@ import { type ChangedZnodes, ChangeState, NONE, ROOT } from './changed-znodes.ts
 
 /** Receives the znodes depth first. The path is the first `pathBytes` of `path`, and is empty for the root. */
 export interface TreeListener {
-  enter(path: Buffer, pathBytes: number, dataBytes: number, owner: bigint | undefined): void;
+  enter(
+    path: Buffer,
+    pathBytes: number,
+    dataBytes: number,
+    owner: bigint | undefined,
+    sequence: number,
+  ): void;
   leave(path: Buffer): void;
 }
 
@@ -45,8 +51,8 @@ export class TreeWalker implements ZnodeVisitor {
     this.#changeId = changeId === NONE ? NONE : this.#changes.takeChild(changeId, bytes, slash + 1, end);
   }
 
-  visitOwner(owner: bigint | undefined): void {
-    this.#enter(this.#changeId, this.#dataBytes, owner, true);
+  visitOwner(owner: bigint | undefined, sequence: number): void {
+    this.#enter(this.#changeId, this.#dataBytes, owner, true, sequence);
   }
 
   /** Call it after the last znode of the snapshot. */
@@ -64,6 +70,7 @@ export class TreeWalker implements ZnodeVisitor {
     storedBytes: number,
     storedOwner: bigint | undefined,
     isInSnapshot: boolean,
+    storedSequence = 0,
   ): void {
     const changes = this.#changes;
     const state = changeId === NONE ? ChangeState.ancestor : changes.getState(changeId);
@@ -80,7 +87,9 @@ export class TreeWalker implements ZnodeVisitor {
     level.changeId = changeId;
     level.exists = exists;
     const dataBytes = state === ChangeState.ancestor ? storedBytes : changes.getDataBytes(changeId);
-    if (exists) this.#listener.enter(this.#path, this.#pathBytes, dataBytes, owner);
+    // The creates since the snapshot are too few to matter.
+    const sequence = state === ChangeState.created ? 0 : storedSequence;
+    if (exists) this.#listener.enter(this.#path, this.#pathBytes, dataBytes, owner, sequence);
   }
 
   /** Leaves the current znode, after walking the descendants that only the logs have. */

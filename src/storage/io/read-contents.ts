@@ -86,7 +86,7 @@ async function replay(
     if (snapshot === undefined)
       for (const path of ['', '/zookeeper', '/zookeeper/quota']) {
         walker.visitPath(Buffer.from(path), 0, path.length, 0);
-        walker.visitOwner(undefined);
+        walker.visitOwner(undefined, 0);
       }
     walker.finish();
     const needed = summary === undefined ? base : findConsistentZxid(base, summary, lastZxid);
@@ -100,6 +100,7 @@ async function replay(
       zxid: formatZxid(lastZxid),
       time: formatTime(lastTimeMs),
       maxBufferBytes: options.maxBufferBytes,
+      maxRecordBytes: options.maxRecordBytes ?? null,
       ...tree,
     };
     return { isReadable: snapshot === undefined || summary !== undefined, problems, report };

@@ -66,6 +66,8 @@ export function describeJoinFailures(
     problem: `it has failed ${syncCount} times, last with ${lastSyncError}`,
     remedy: "look for the cause in the leader's log, and raise ZK_INIT_LIMIT if the sync takes too long",
   });
+  // An oversized record has its own finding (repeated-elections.ts).
+  const isSyncFailing = syncCount >= MIN_SYNC_FAILURES && !lastSyncError?.includes('Unreasonable length');
   return [
     ...describeRejection('credentials', (hosts) =>
       createFinding('ZK-LOGIN-008', {
@@ -89,6 +91,6 @@ export function describeJoinFailures(
         remedy: certificateRemedy,
       }),
     ),
-    ...(syncCount >= MIN_SYNC_FAILURES ? [syncFinding] : []),
+    ...(isSyncFailing ? [syncFinding] : []),
   ];
 }

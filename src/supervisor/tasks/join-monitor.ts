@@ -4,9 +4,11 @@ import type { Finding } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
+import { readTimeline } from '../../storage/reach.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 import { addJoinFailures, describeJoinFailures, NO_JOIN_FAILURES } from '../diagnosis/join-failures.ts';
+import { RecentElections } from '../diagnosis/repeated-elections.ts';
 import { ErrorLog } from '../jvm/error-log.ts';
 import { createFirstJoinCheck } from './first-join.ts';
 
@@ -14,12 +16,13 @@ export const JOIN_CHECK_INTERVAL_MS = 3_000;
 /** A finding is logged whenever its text changes, so a rising count is updated only this often. */
 const UPDATE_INTERVAL_MS = 15_000;
 
-/** Reports why the server cannot join its peers, for as long as it is without a quorum. */
+/** Reports why the server cannot join its peers, for as long as it is without a quorum, and repeated elections. */
 export class JoinMonitor {
   readonly #context: MemberContext;
   readonly #findingStore: FindingStore;
   readonly #log: ErrorLog | undefined;
   readonly #checkFirstJoin: () => Promise<void>;
+  readonly #elections = new RecentElections();
   #hasNewEntries = false;
   #failures = NO_JOIN_FAILURES;
   #findings: readonly Finding[] = [];
@@ -44,18 +47,30 @@ export class JoinMonitor {
 
   async check(): Promise<void> {
     await this.#checkFirstJoin();
-    if (!this.#hasNewEntries && this.#failures === NO_JOIN_FAILURES) return;
-    const { config, peers } = this.#context.state.member;
-    this.#hasNewEntries = false;
-    const failures = addJoinFailures(this.#failures, this.#log?.read().added ?? '', monotonicMs());
-    const srvr = await queryLocalSrvr(config.settings);
-    const hasJoined = srvr.serving && (isInQuorum(srvr.mode) || srvr.mode === 'standalone');
-    this.#failures = hasJoined ? NO_JOIN_FAILURES : failures;
-    const findings = describeJoinFailures(this.#failures, peers);
+    const { member, volume, observation } = this.#context.state;
+    const epoch = readTimeline(volume.stateData).epochs.at(-1)?.epoch ?? 0;
+    // The timeline lags behind until the member has recorded the epoch in which it first served.
+    if (observation.hasServed && epoch >= volume.epoch) this.#elections.noteEpoch(epoch, monotonicMs());
+    if (this.#hasNewEntries || this.#failures !== NO_JOIN_FAILURES) await this.#updateFailures();
+    const findings = [
+      ...describeJoinFailures(this.#failures, member.peers),
+      ...this.#elections.describe(member.voters.length, monotonicMs()),
+    ];
+    if (findings.length + this.#findings.length === 0) return;
     if (findings.length === this.#findings.length && monotonicMs() - this.#updatedAtMs < UPDATE_INTERVAL_MS)
       return;
     this.#findingStore.replace(this.#findings, findings);
     this.#findings = findings;
     this.#updatedAtMs = monotonicMs();
+  }
+
+  async #updateFailures(): Promise<void> {
+    this.#hasNewEntries = false;
+    const logText = this.#log?.read().added ?? '';
+    const failures = addJoinFailures(this.#failures, logText, monotonicMs());
+    const srvr = await queryLocalSrvr(this.#context.state.member.config.settings);
+    const hasJoined = srvr.serving && (isInQuorum(srvr.mode) || srvr.mode === 'standalone');
+    this.#elections.noteLog(logText, hasJoined, monotonicMs());
+    this.#failures = hasJoined ? NO_JOIN_FAILURES : failures;
   }
 }

@@ -5,7 +5,10 @@ import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
 import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
+import { writeDataFile } from '../../support/data-files.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { stop, wipeMemberVolume } from '../../support/local-ensemble/member-actions.ts';
+import { runMemberCommand } from '../../support/member-commands.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import {
   createEntrypointLaunch,
@@ -14,8 +17,9 @@ import {
   getTestZooKeeperVersion,
   startMembers,
   supportsDynamicMembership,
+  waitForServingMembers,
 } from '../../support/real-members.ts';
-import { int, text } from '../../support/transactions.ts';
+import { encodeTree, int, text } from '../../support/transactions.ts';
 
 const SCRIPTS = join(import.meta.dirname, '../../../image/bin');
 
@@ -51,8 +55,9 @@ it.runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'enforceQuota'))(
     const client = await connectRawClient(member);
     for (const path of ['/shop', '/shop/tables', '/shop/tables/t7', '/shop/tables/t7/log'])
       await client.send(request.create(path));
-    const createChild = request.create(`/shop/tables/t7/log/${'x'.repeat(500)}`, '', 2);
-    for (let batch = 0; batch < 10; batch += 1)
+    const createChild = request.create(`/shop/tables/t7/log/${'x'.repeat(1_100)}`, '', 2);
+    // A thousand of these names, which is the default batch of deleteall, exceed jute.maxbuffer too.
+    for (let batch = 0; batch < 5; batch += 1)
       expect(await client.send(request.multi(Array(500).fill(createChild)))).toBeDefined();
 
     await runInMember(member, readDocumentedCommands('docs/inspect.md', 'Delete a large subtree'));
@@ -64,6 +69,40 @@ it.runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'enforceQuota'))(
     );
     expect(await client.send(request.create('/shop/fourth'))).toBeDefined();
     expect(await client.send(request.create('/shop/fifth'))).toBeUndefined();
+  },
+);
+
+it.runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'enforceQuota'))(
+  'inspect warns of a sequence counter that runs out, and the counter can be reset',
+  async () => {
+    const [member] = (await start(1, {})) as [LocalMember];
+    await stop(member);
+    wipeMemberVolume(member);
+    const parent = (path: string, sequence: number) => [path, '', 0n, 1, sequence] as const;
+    const tree = encodeTree([
+      ['/shop'],
+      parent('/shop/old', 1_700_000_000),
+      parent('/shop/queue', 2 ** 31 - 3),
+      ['/zookeeper'],
+      ['/zookeeper/quota'],
+    ]);
+    writeDataFile(join(member.directory, 'data/version-2/snapshot.0'), tree);
+    member.start();
+    await waitForServingMembers(member);
+    const output = await runMemberCommand(member, 'inspect');
+    expect(output).toMatch(/sequential creates fail.*\n.*\n +99% +2,147,483,645 +\/shop\/queue\nSee /);
+    const client = await connectRawClient(member);
+    const createItem = async () =>
+      (await client.send(request.create('/shop/queue/item-', '', 2)))?.toString();
+    for (let count = 0; count < 3; count += 1) expect(await createItem()).toContain('item-214748364');
+    expect(await createItem()).toBeUndefined();
+
+    await runInMember(member, readDocumentedCommands('docs/inspect.md', 'Reset a sequence counter'));
+    expect(await runMemberCommand(member, 'inspect')).not.toContain('WARNING');
+    const newClient = await connectRawClient(member);
+    expect((await newClient.send(request.create('/shop/queue/item-', '', 2)))?.toString()).toContain(
+      'item-0000000000',
+    );
   },
 );
 

@@ -351,6 +351,6 @@ it('the wide output and the page show what the members hold, and every output wa
   for (const text of [renderWide(status).join('\n'), renderPage(status)])
     expect(text).toMatch(/Heap in use.*205 MiB.*600,000.*64 MiB.*1,400/is);
   expect(renderCompact(status).join(' ').replaceAll(/ +/g, ' ')).toMatch(
-    /Live data fills at least 92%.*kubectl zk inspect/,
+    /Live data fills about 92%.*kubectl zk inspect/,
   );
 });

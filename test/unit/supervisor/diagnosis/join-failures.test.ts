@@ -38,6 +38,7 @@ it.each([
     [],
   ],
   ['two failed syncs', reset + eof, []],
+  ['an oversized record', failedSync('java.io.IOException: Unreasonable length = 2264048').repeat(3), []],
   [
     'syncs that fail in several ways',
     reset + eof + reset + eof,
