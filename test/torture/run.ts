@@ -62,7 +62,7 @@ const FULL_HEAP_SHARE = 0.6;
 /** Expired containers and TTL znodes are deleted every second instead of every minute. */
 const APPLICATION_ENV = {
   ZK_EXTRA_CONFIG: `preAllocSize=64\n${APPLICATION_CONFIG}`,
-  SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0 -Dznode.container.checkIntervalMs=1000',
+  SERVER_JVMFLAGS: '-Dznode.container.checkIntervalMs=1000',
 };
 
 /**

@@ -1,4 +1,5 @@
 import type { MissingCapabilities } from '../machine/capabilities.ts';
+import { electionFaults } from './elections.ts';
 import type { Fault } from './fault.ts';
 import { fullVolumesFault } from './full-volumes.ts';
 import { laggingFault } from './lagging.ts';
@@ -18,6 +19,7 @@ export const randomFaults: readonly Fault[] = [
   ...processFaults,
   ...powerFaults,
   ...leaderFaults,
+  ...electionFaults,
   ...volumeFaults,
   fullVolumesFault,
   ...networkFaults,

@@ -84,6 +84,7 @@ export const rolloutFaults: readonly Fault[] = [
     inject: async ({ environment: { program, previousProgram = program }, extraEnv }, [target]) => {
       if (target === undefined) return () => {};
       target.program = previousProgram;
+      target.hasRunEarlierBuild = true;
       await target.pod.restart();
       return async () => {
         target.program = program;

@@ -57,8 +57,6 @@ const MEMBER_ENV = {
   ZK_REPAIR: 'quorum',
   ZK_EXTRA_CONFIG: 'preAllocSize=64',
   JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
-  // Let a leader omit its snapshot even with little data, so that every run tests that.
-  SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0',
 };
 
 /**
@@ -73,6 +71,7 @@ export class ClusterMember extends PipedMember {
   program: string;
   zkHome: string;
   hasChangedVersion = false;
+  hasRunEarlierBuild = false;
   /** True while the StatefulSet has too few replicas to include this member. */
   isScaledDown: boolean;
   /**
@@ -112,6 +111,11 @@ export class ClusterMember extends PipedMember {
   get lacksExtension(): boolean {
     const { members, isMixed } = this.#environment;
     return members === 1 || (isMixed === true && this.id % 2 === 0);
+  }
+
+  /** True if the member may have used ZooKeeper's own TRUNC sync, which can keep uncommitted writes. */
+  get mayTruncateLog(): boolean {
+    return this.lacksExtension || this.hasRunEarlierBuild || this.extraEnv['ZK_EXTENSION'] === 'false';
   }
 
   /** Creates the pod, as scaling up the StatefulSet does. */
@@ -196,6 +200,8 @@ export class ClusterMember extends PipedMember {
     const hangingVolumeLibraryPath = join(directory, 'hangs.so');
     return {
       ...MEMBER_ENV,
+      // As the leader, member 3 always writes a snapshot, and the others omit it if they can, so that every run tests both.
+      JVMFLAGS: `${MEMBER_ENV.JVMFLAGS} -Dzkentrypoint.smallDataBytes=${this.id === 3 ? 2 ** 40 : 0}`,
       ...(existsSync(hangingVolumeLibraryPath)
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),

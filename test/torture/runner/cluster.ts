@@ -126,8 +126,8 @@ export class TestCluster {
       // A known ZooKeeper bug can leave uncommitted writes in a snapshot. If a member's log shows that bug,
       // replace its volume. Replace only one volume at a time, and check the other members when that member
       // is ready again.
-      const memberWithDirtySnapshot = this.membersWithPods.find((member) =>
-        this.#dirtySnapshots.hasLoggedDirtySnapshot(member),
+      const memberWithDirtySnapshot = this.membersWithPods.find(
+        (member) => member.mayTruncateLog && this.#dirtySnapshots.hasLoggedDirtySnapshot(member),
       );
       if (memberWithDirtySnapshot !== undefined)
         return this.#replaceVolume(memberWithDirtySnapshot, 'dirty snapshot');

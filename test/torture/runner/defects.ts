@@ -73,7 +73,8 @@ export function reportsLogGap(output: string): boolean {
 /**
  * Detects in the server logs that a member has loaded a snapshot with uncommitted writes (ZOOKEEPER-1549). A
  * leader that has lost quorum can write such a snapshot. When that server rejoins, it truncates its
- * transaction log but reloads the snapshot. Its znodes then differ from those of the other members.
+ * transaction log but reloads the snapshot. Its znodes then differ from those of the other members. The
+ * extension prevents this, so its attempts do not count.
  */
 export class DirtySnapshotDetector {
   #readOffsets = new Map<string, number>();
@@ -94,7 +95,7 @@ export class DirtySnapshotDetector {
  */
 export function reportsDirtySnapshot(output: string): boolean {
   const truncations = output.matchAll(
-    /Truncating log to get in sync with the leader 0x([0-9a-f]+)$.*?highest zxid is 0x([0-9a-f]+)/gms,
+    /Truncating log to get in sync with the leader 0x([0-9a-f]+)$(?:(?!Exception when|Exception: ).)*?highest zxid is 0x([0-9a-f]+)/gms,
   );
   return [...truncations].some(
     ([, truncatedToZxid, loadedZxid]) => BigInt(`0x${loadedZxid}`) > BigInt(`0x${truncatedToZxid}`),
