@@ -65,9 +65,28 @@ final class ExtendedPeer extends QuorumPeer {
     super.setZabState(state);
   }
 
-  /** This is the zxid in the server's vote (FastLeaderElection.getInitLastLoggedZxid). */
+  Truncation getTruncation() {
+    return ((TrackedDatabase) getZkDb()).truncation;
+  }
+
+  @Override
+  public void setAcceptedEpoch(long epoch) throws IOException {
+    getTruncation().acceptEpoch();
+    super.setAcceptedEpoch(epoch);
+  }
+
+  @Override
+  public void setCurrentEpoch(long epoch) throws IOException {
+    getTruncation().finish(() -> super.setCurrentEpoch(epoch));
+  }
+
+  /**
+   * This is the zxid in the server's vote (FastLeaderElection.getInitLastLoggedZxid), and the one from which it asks to
+   * be synced (Learner.registerWithLeader).
+   */
   @Override
   public long getLastLoggedZxid() {
+    if (getPeerState() != ServerState.LOOKING && getTruncation().needsSnapshot()) return -1;
     long zxid = super.getLastLoggedZxid();
     return stepDown.yieldsTies() && zxid > 0 ? zxid - 1 : zxid;
   }

@@ -1,6 +1,7 @@
 package zkentrypoint;
 
 import org.apache.zookeeper.server.quorum.Election;
+import org.apache.zookeeper.server.quorum.QuorumPeer.LearnerType;
 import org.apache.zookeeper.server.quorum.QuorumPeer.ServerState;
 import org.apache.zookeeper.server.quorum.Vote;
 
@@ -22,6 +23,13 @@ final class SupervisedElection implements Election {
 
   @Override
   public Vote lookForLeader() throws InterruptedException {
+    Truncation truncation = peer.getTruncation();
+    truncation.recordDisconnect();
+    if (truncation.needsSnapshot()) {
+      // An election would not end if the leader is waiting for this server to complete its quorum.
+      peer.setPeerState(peer.getLearnerType() == LearnerType.OBSERVER ? ServerState.OBSERVING : ServerState.FOLLOWING);
+      return peer.getCurrentVote();
+    }
     Supervisor.reportCommitted();
     while (true) {
       Vote vote = peer.stepDown.lookForLeader(election);

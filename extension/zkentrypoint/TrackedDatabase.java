@@ -47,13 +47,12 @@ final class TrackedDatabase extends BoundedDatabase {
   final SnapshotSchedule schedule = new SnapshotSchedule(this);
   final LogSync logSync = new LogSync(this);
   final LeaderSnapshot leaderSnapshot;
+  final Truncation truncation;
   private final QuorumPeer peer;
   /** The QuorumPeer replaces it when it clears the database. */
   private volatile LoggedTransactions logged = new LoggedTransactions();
   /** The CommitProcessor sets it, and the QuorumPeer clears it before an election. */
   private volatile Thread commitThread;
-  /** The last snapshot that this server had loaded or written when it began to reload its data. */
-  private volatile long lastSnapshotZxid = -1;
   /**
    * Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. A sync takes it
    * while it holds logLock, so its holder must not wait for that.
@@ -64,6 +63,7 @@ final class TrackedDatabase extends BoundedDatabase {
     super(files);
     this.peer = peer;
     leaderSnapshot = new LeaderSnapshot(this, files, peer);
+    truncation = new Truncation(files);
     if (!KEEPS_SIZE_FACTOR) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
     LOG.info("The zk-entrypoint extension is active");
   }
@@ -106,16 +106,14 @@ final class TrackedDatabase extends BoundedDatabase {
 
   /** ZooKeeper silently loads an older snapshot if it cannot read the newest (FileSnap.deserialize). */
   private long loadAndConfirmFallback() throws IOException {
-    rememberLastSnapshot();
-    long newestZxid = findNewestSnapshotZxid();
+    SnapshotInfo previous = snapLog.getLastSnapshotInfo();
+    long newestZxid = Math.max(findNewestSnapshotZxid(), previous == null ? -1 : previous.zxid);
     try {
       return super.loadDataBase();
     } finally {
       // A gap can also make the replay fail, with an error that does not name the snapshot.
       SnapshotInfo loaded = snapLog.getLastSnapshotInfo();
-      if (loaded != null && loaded.zxid < Math.max(newestZxid, lastSnapshotZxid)) {
-        Supervisor.confirmFallback(loaded.zxid);
-      }
+      if (loaded != null && loaded.zxid < newestZxid) Supervisor.confirmFallback(loaded.zxid);
     }
   }
 
@@ -133,11 +131,6 @@ final class TrackedDatabase extends BoundedDatabase {
     return -1;
   }
 
-  private void rememberLastSnapshot() {
-    SnapshotInfo last = snapLog.getLastSnapshotInfo();
-    if (last != null) lastSnapshotZxid = last.zxid;
-  }
-
   private long measureLogsAfter(long zxid) {
     long bytes = 0;
     for (File log : snapLog.getSnapshotLogs(zxid)) {
@@ -146,24 +139,24 @@ final class TrackedDatabase extends BoundedDatabase {
     return bytes;
   }
 
-  /** After the exception, ZooKeeper begins a new election. */
+  /** Changes nothing. After either exception, the server leaves its leader. */
   @Override
   public boolean truncateLog(long zxid) throws IOException {
     if (!Supervisor.allowsTruncation(zxid, peer)) {
       throw new IOException("The leader lacks committed transactions of this server");
     }
-    // FileTxnSnapLog.truncateLog forgets it.
-    rememberLastSnapshot();
-    return super.truncateLog(zxid);
+    truncation.request(zxid);
+    throw new IOException("Connecting to the leader again, to get a snapshot instead of truncating the log");
   }
 
   @Override
   public void deserializeSnapshot(InputArchive snapshot) throws IOException {
     if (!Supervisor.allowsSnapshot(peer)) throw new IOException("The data of the sender is known to be wrong");
     super.deserializeSnapshot(snapshot);
+    truncation.cutLog();
   }
 
-  /** Every SNAP and TRUNC sync starts here. Both apply transactions without logging them (Learner.syncWithLeader). */
+  /** Every SNAP sync starts here. It applies transactions without logging them (Learner.syncWithLeader). */
   @Override
   public void clear() {
     trustedRange.clear();

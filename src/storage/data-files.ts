@@ -65,7 +65,7 @@ export function isVolumeEmpty({ data, log }: VolumeListing): boolean {
   return [data, log].every(({ snapshots, logs }) => snapshots.length === 0 && logs.length === 0);
 }
 
-/** Marks the snapshot of an interrupted sync. ZooKeeper does not load such a file (Util.getZxidFromName). */
+/** Marks a snapshot of an interrupted sync, or with discarded writes. ZooKeeper does not load it (Util.getZxidFromName). */
 export const UNUSABLE_SNAPSHOT_PREFIX = 'snapshot.unusable.';
 
 /** Matches the non-negative hexadecimal numbers that Java's Long.parseLong accepts. */

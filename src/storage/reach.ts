@@ -11,7 +11,7 @@ import { EMPTY_TIMELINE, getLastCommitted, type Timeline } from './timeline.ts';
 export interface Reach {
   /**
    * The last committed transaction of each epoch, and the snapshots that may have come from the leader, oldest first.
-   * A leader that continues this data never truncates them (TRUNC), so they stay valid across syncs and restarts.
+   * They stay valid across syncs and restarts, except for a snapshot that the leader truncates (`expectTruncation`).
    */
   readonly zxids: readonly bigint[];
   /** The last logged transaction of a stopped server. It may be uncommitted, so it applies only until the next start. */

@@ -64,14 +64,24 @@ export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | 
   if (remembersConflict(timeline, other) && !timeline?.isRolledBack) return true;
   if (remembersConflict(other, timeline) && other?.isRolledBack) return true;
   const committed = getLastCommitted(timeline);
-  // A standalone server continues the epoch of its last transaction, which voids any later epochs that had no writes.
-  const isVoid = (record: EpochRecord) => listCommitted(other).some((zxid) => skips(record, zxid));
   return (other?.epochs ?? []).some((record) => {
     const ownId = findEpoch(timeline, record.epoch)?.id;
     if (ownId === record.id) return false;
     const isReused = ownId !== undefined && makeZxid(record.epoch, 0) < committed;
-    return (isReused || skips(record, committed)) && !isVoid(record);
+    return (isReused || skips(record, committed)) && !isVoid(record, other);
   });
+}
+
+/** Checks whether a transaction was left out by the leader of a later epoch. */
+export function isDiscarded(zxid: bigint, timeline: Timeline): boolean {
+  return (
+    !isEpochStart(zxid) && timeline.epochs.some((record) => skips(record, zxid) && !isVoid(record, timeline))
+  );
+}
+
+/** A standalone server continues the epoch of its last transaction, which voids any later epochs that had no writes. */
+function isVoid(record: EpochRecord, timeline: Timeline | undefined): boolean {
+  return listCommitted(timeline).some((zxid) => skips(record, zxid));
 }
 
 /** The records that showed a conflict drop out after MAX_EPOCHS elections, but only after all that both sides share. */

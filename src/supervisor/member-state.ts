@@ -28,6 +28,8 @@ export class MemberState {
   hasSoundPeer = false;
   /** Set when the extension announces a snapshot sync, until the data has been sampled after it. */
   hasAcceptedSnapshot = false;
+  /** True if the data comes from a snapshot with a discarded write, as after a TRUNC sync without the extension. */
+  hasDiscardedWrite = false;
   /** Why a migrated member is not ready. It applies only until the server first serves. */
   firstJoinProblem: string | undefined;
   /** Undefined until the JVM has been started. */

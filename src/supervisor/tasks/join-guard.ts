@@ -194,8 +194,7 @@ export class JoinGuard implements QuestionHandler {
         `the transactions after ${formatZxid(zxid)} were not copied: ${getErrorMessage(error)}`,
       );
     }
-    // The server logs none of the transactions that follow a TRUNC, and does not fsync the snapshot that has them.
-    await this.#reachRecorder.expectSnapshot();
+    await this.#reachRecorder.expectTruncation(zxid);
     return true;
   }
 

@@ -11,7 +11,7 @@ import { looksCompleteAsync } from '../../storage/io/read-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { compactZxids, coversZxid, formatReach, type Reach, readReach } from '../../storage/reach.ts';
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
-import { epochOfZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, isEpochStart, makeZxid, maxZxid, parseZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import { isExtensionActive, isSoleMember } from '../observation.ts';
 
@@ -88,7 +88,7 @@ export class ReachRecorder {
     if (!isEpochStart(zxid)) this.#committedZxid = maxZxid(zxid, this.#committedZxid ?? 0n);
   }
 
-  /** Records that a SNAP or TRUNC sync is about to write a snapshot, in case the power fails before the next record. */
+  /** Records that a SNAP sync is about to write a snapshot, in case the power fails before the next record. */
   expectSnapshot(): Promise<void> {
     const { signal, state, stateFile } = this.#context;
     const syncedAfter = (state.volume.contents.listing.data.snapshots[0]?.zxid ?? 0n).toString(16);
@@ -97,6 +97,18 @@ export class ReachRecorder {
     // The notice of an earlier sync covers this one too.
     return stateFile.update(({ begun }) =>
       begun ? { begun: { ...begun, syncedAfter: begun.syncedAfter ?? syncedAfter } } : {},
+    );
+  }
+
+  /** An exit records the newest snapshot even if it has uncommitted transactions, which the leader is about to discard. */
+  async expectTruncation(lastKeptZxid: bigint): Promise<void> {
+    const { signal, stateFile } = this.#context;
+    if (signal.aborted) return;
+    const lower = (zxid: bigint) => (zxid > lastKeptZxid && !isEpochStart(zxid) ? lastKeptZxid : zxid);
+    await stateFile.update(({ reached }) =>
+      reached
+        ? { reached: { ...reached, zxids: reached.zxids.map((zxid) => lower(parseZxid(zxid)).toString(16)) } }
+        : {},
     );
   }
 

@@ -146,10 +146,11 @@ export class ReplicaMonitor {
     if (this.#mark !== undefined && dataMark !== undefined && data?.result === 'same') {
       log.write('info', "this member's data matches the majority's again");
       this.#setMark(undefined);
-    } else if (!this.#mark && !dataMark && data?.result === 'different' && data.isOdd && zxid !== undefined) {
+    } else if (!this.#mark && !dataMark && data?.result === 'different' && zxid !== undefined) {
       // Matching a marked member is not enough, because its mark may be outdated. The data must have come from there.
-      if (!data.isCopy || this.#source === 'marked-leader')
-        this.#setMark({ zxid, basis: data.basis, detail: data.detail });
+      const isOdd = data.isOdd && (!data.isCopy || this.#source === 'marked-leader');
+      // A discarded write shows which member is wrong, even if no majority agrees.
+      if (isOdd || state.hasDiscardedWrite) this.#setMark({ zxid, basis: data.basis, detail: data.detail });
     }
     // The volume lock may already be released if the supervisor is exiting.
     if (this.#isMarkSaved || signal.aborted) return;

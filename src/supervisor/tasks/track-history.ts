@@ -1,3 +1,5 @@
+import { promises } from 'node:fs';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
@@ -7,9 +9,12 @@ import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { decideOnRunningServer, findConflict } from '../../quorum/join.ts';
 import type { Peer } from '../../quorum/peer.ts';
+import { UNUSABLE_SNAPSHOT_PREFIX } from '../../storage/data-files.ts';
 import { createHistory } from '../../storage/io/create-history.ts';
+import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
+import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { readTimeline, updateTimeline } from '../../storage/reach.ts';
-import { addEpochs, type EpochRecord, findEpoch } from '../../storage/timeline.ts';
+import { addEpochs, type EpochRecord, findEpoch, isDiscarded } from '../../storage/timeline.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
@@ -85,6 +90,7 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
 
     const peers = input.peers.filter((peer) => !conflict?.peers.includes(peer));
     const hasTimeline = mode === 'leader' || (await copyLeaderEpochs(context, peers, services.reachRecorder));
+    await handleDiscardedSnapshots(context).catch(() => undefined);
     if (hasTimeline && input.timeline?.hasConflict && !signal.aborted)
       await stateFile.update((current) =>
         updateTimeline(current, ({ hasConflict, isRolledBack, ...rest }) => rest),
@@ -94,6 +100,32 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
       await stateFile.update(record);
       if (state.volume.stateData?.history?.id !== input.own.history?.id) delayMs = FIRST_DELAY_MS;
     } else if (record.isHistoryConfirmed && hasTimeline) checkedQuorum = { zxid, atMs: monotonicMs() };
+  }
+}
+
+/**
+ * A leader saves its uncommitted transactions in a snapshot before it has a quorum (ZOOKEEPER-1558), and a SNAP sync
+ * leaves that file behind. It is renamed, so that no fallback, backup or purge relies on it.
+ */
+export async function handleDiscardedSnapshots({
+  lockedVolume,
+  log,
+  signal,
+  state,
+}: MemberContext): Promise<void> {
+  const { version } = state.member.config.distribution;
+  const { data } = await enqueueVolumeTask('read', () => listVolumeAsync(lockedVolume, version));
+  const timeline = readTimeline(state.volume.stateData);
+  const discarded = data.snapshots.filter(({ zxid }) => isDiscarded(zxid, timeline));
+  state.hasDiscardedWrite = discarded.some((file) => file === data.snapshots[0]);
+  if (state.hasDiscardedWrite || signal.aborted) return;
+  for (const { name } of discarded) {
+    const newName = name.replace('snapshot.', UNUSABLE_SNAPSHOT_PREFIX);
+    await enqueueVolumeTask('write', () => promises.rename(join(data.path, name), join(data.path, newName)));
+    log.write(
+      'info',
+      `renamed ${name} to ${newName}, because it has transactions that a later leader has discarded`,
+    );
   }
 }
 

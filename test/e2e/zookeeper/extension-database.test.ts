@@ -32,8 +32,26 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
   it('asks the supervisor if a reload falls back because the newest snapshot is gone', async () => {
     const args = ['reloadWithoutSnapshot', 'extended', createTempDirectory()];
     expect(await runProgram(args, ['-Dzkentrypoint.asksSupervisor=true'])).toEqual([
-      'zk-entrypoint question 3: fallback 0',
+      'zk-entrypoint question 1: fallback 0',
     ]);
+  });
+
+  it.each([
+    ['truncateLogWithoutLastKept', 'kept x', 'kept x | kept | kept | epoch: kept | kept new'],
+    ['truncateLogWithGap', 'a kept x', 'a kept x | a kept | a kept | epoch: a kept | a kept new'],
+    ['truncateOwnSnapshot', 'kept x y', 'kept x y z | kept x y | kept x y | epoch: kept | kept new'],
+    ['truncateReceivedSnapshot', undefined, 'kept x | kept x | kept x | epoch: kept | kept new'],
+  ])(
+    '%s: a crash at any step leaves a prefix of the old history, or the new one',
+    async (scenario, plain, steps) => {
+      // ZooKeeper exits if it has no log to truncate.
+      if (plain !== undefined) expect(await run(scenario, 'plain')).toBe(plain);
+      expect(await run(scenario)).toBe(steps);
+    },
+  );
+
+  it('does not hide its zxid from a leader that has begun another epoch', async () => {
+    expect(await run('truncateInAnotherEpoch')).toBe('refused false');
   });
 
   it('ends the JVM after a fallback if the supervisor has died', async () => {

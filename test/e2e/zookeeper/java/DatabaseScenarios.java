@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
@@ -42,12 +43,14 @@ public final class DatabaseScenarios {
   private static final long HANG_SECONDS = 60;
 
   private final ZKDatabase database;
+  private final File directory;
   private final FileTxnSnapLog files;
   /** Runs whenever a reader advances in the transaction log. */
   private volatile Callable<?> onLogRead = () -> null;
   private long zxid = 1L << 32;
 
   private DatabaseScenarios(boolean isExtended, File directory) throws Exception {
+    this.directory = directory;
     files = new FileTxnSnapLog(directory, directory) {
       @Override
       public TxnIterator readTxnLog(long from, boolean skipsAhead) throws IOException {
@@ -182,7 +185,7 @@ public final class DatabaseScenarios {
     return appliedCount + " " + (database.getNodeCount() - emptyCount);
   }
 
-  /** A TRUNC sync reloads the data, first with all files and then without the newest snapshot. Returns the questions about it. */
+  /** The server reloads its data after a failed sync, first with all files and then without the newest snapshot. Returns the questions about it. */
   String reloadWithoutSnapshot() throws Exception {
     ByteArrayOutputStream questions = new ByteArrayOutputStream();
     System.setErr(new PrintStream(questions));
@@ -190,10 +193,105 @@ public final class DatabaseScenarios {
     Supervisor.listen(null);
     apply(create("/a", 0));
     files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
-    database.truncateLog(apply(create("/b", 0)));
+    apply(create("/b", 0));
+    database.clear();
+    database.loadDataBase();
     files.findMostRecentSnapshot().delete();
-    database.truncateLog(zxid);
+    database.clear();
+    database.loadDataBase();
     return String.join(" ", questions.toString().lines().filter(line -> line.contains("fallback")).toArray(String[]::new));
+  }
+
+  /** The log begins after the last transaction to keep, as it does after a SNAP sync. */
+  String truncateLogWithoutLastKept() throws Exception {
+    long kept = receiveSnapshotWith(create("/kept", 0));
+    apply(create("/x", 0));
+    return truncate(kept);
+  }
+
+  /** The log has a gap at the last transaction to keep. */
+  String truncateLogWithGap() throws Exception {
+    apply(create("/a", 0));
+    long kept = receiveSnapshotWith(create("/kept", 0));
+    apply(create("/x", 0));
+    return truncate(kept);
+  }
+
+  /** Two logs and a snapshot have transactions to discard. */
+  String truncateOwnSnapshot() throws Exception {
+    long kept = apply(create("/kept", 0));
+    apply(create("/x", 0));
+    database.rollLog();
+    receiveSnapshotWith(create("/y", 0));
+    apply(create("/z", 0));
+    return truncate(kept);
+  }
+
+  /** Only the snapshot that must go has the last transaction to keep. */
+  String truncateReceivedSnapshot() throws Exception {
+    Request kept = create("/kept", 0);
+    database.processTxn(kept.getHdr(), kept.getTxn(), null);
+    receiveSnapshotWith(create("/x", 0));
+    return truncate(kept.zxid);
+  }
+
+  private long receiveSnapshotWith(Request request) throws IOException {
+    database.processTxn(request.getHdr(), request.getTxn(), null);
+    files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
+    database.clear();
+    return database.loadDataBase();
+  }
+
+  /** Takes the steps of Learner.syncWithLeader. Returns what a start would load after each of them. */
+  private String truncate(long keptZxid) throws Exception {
+    if (!(database instanceof TrackedDatabase)) {
+      database.truncateLog(keptZxid);
+      return loadVolume();
+    }
+    ZKDatabase leader = new ZKDatabase(files);
+    for (String name : List.of("a", "kept")) {
+      if (database.getNode("/" + name) != null) leader.getDataTree().createNode("/" + name, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, 1, 0);
+    }
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    leader.serializeSnapshot(BinaryOutputArchive.getArchive(snapshot));
+    Truncation truncation = ((TrackedDatabase) database).truncation;
+    List<String> states = new ArrayList<>();
+    try {
+      database.truncateLog(keptZxid);
+    } catch (IOException expected) {
+      truncation.recordDisconnect();
+    }
+    states.add(loadVolume());
+    database.deserializeSnapshot(BinaryInputArchive.getArchive(new ByteArrayInputStream(snapshot.toByteArray())));
+    database.setlastProcessedZxid(keptZxid);
+    states.add(loadVolume());
+    files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
+    states.add(loadVolume());
+    truncation.finish(() -> states.add("epoch: " + loadVolume()));
+    zxid = 2L << 32;
+    apply(create("/new", 0));
+    states.add(loadVolume());
+    return String.join(" | ", states);
+  }
+
+  private String loadVolume() throws IOException {
+    ZKDatabase restarted = new ZKDatabase(files);
+    new FileTxnSnapLog(directory, directory).restore(restarted.getDataTree(), restarted.getSessionWithTimeOuts(), (header, txn, digest) -> {});
+    return String.join(" ", restarted.getNode("/").getChildren().stream().filter(name -> !name.equals("zookeeper")).sorted().toArray(String[]::new));
+  }
+
+  /** The leader is elected again while the learner reconnects. A second attempt must not follow. */
+  String truncateInAnotherEpoch() throws Exception {
+    Truncation truncation = ((TrackedDatabase) database).truncation;
+    truncation.request(zxid);
+    truncation.recordDisconnect();
+    try {
+      truncation.acceptEpoch();
+      return "accepted";
+    } catch (IOException refusal) {
+      truncation.recordDisconnect();
+      return "refused " + truncation.needsSnapshot();
+    }
   }
 
   /** The supervisor has died, and a write to it has failed. The JVM must end before this returns. */

@@ -79,6 +79,15 @@ export class Disk {
     }
   }
 
+  /** Like the extension, removes the transactions after `zxid` from the logs. */
+  cutLogs(zxid: bigint): void {
+    for (const file of this.logs) {
+      const kept = file.txns?.filter((txn) => txn.zxid <= zxid) ?? [];
+      if (file.zxid > zxid) this.damage(file, 'removed');
+      else if (kept.length !== file.txns?.length) this.writeLog(kept);
+    }
+  }
+
   flush(path?: string): void {
     for (const file of this.#files)
       file.isFlushed ||= path === undefined || path === join(this.path, file.name);
@@ -89,6 +98,8 @@ export class Disk {
     const names = new Map(readdirSync(this.path).map((name) => [statSync(join(this.path, name)).ino, name]));
     for (const file of this.#files.filter(({ name }) => !existsSync(join(this.path, name)))) {
       const newName = names.get(file.inode);
+      if (newName?.startsWith('snapshot.unusable.'))
+        this.#files = this.#files.filter((other) => other !== file);
       if (!newName?.includes(file.name)) continue;
       // This replaces an earlier corrupt snapshot of the same zxid.
       this.#files = this.#files.filter(({ name }) => name !== newName);

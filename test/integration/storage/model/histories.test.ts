@@ -1,7 +1,7 @@
 /**
  * Generates histories of one volume, and checks three rules after each step:
  * - A snapshot or log is deleted only when a newer snapshot is intact and flushed, and no remaining snapshot needs it.
- * - A server that starts has every write that it has acknowledged.
+ * - A server that starts has every write that it has acknowledged, and none that a leader has discarded.
  * - A volume that lacks nothing is accepted.
  */
 import { promises, readlinkSync, rmSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLongTestRun } from '../../../support/long.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 import { startRespondingServer } from '../../../support/tcp-servers.ts';
-import { ModelServer, Refusal, type ServerKind, type Step } from './server.ts';
+import { ModelServer, Refusal, type ServerKind, type Step, SYNC_STEPS } from './server.ts';
 
 const HISTORIES = isLongTestRun ? 2_000 : 40;
 
@@ -56,6 +56,16 @@ async function createRunner() {
 
 const often = (weight: number, ...steps: Step[]) => ({ weight, arbitrary: fc.constantFrom(...steps) });
 
+const DISCARDED_WRITES = [true, false].flatMap((leads) =>
+  [true, false].flatMap((restarts) =>
+    (['the last write', 'the start of its epoch', 'a later write'] as const).flatMap((nextLeaderAt) =>
+      [undefined, ...SYNC_STEPS].map(
+        (crashesAfter): Step => ({ is: 'discarded write', leads, restarts, nextLeaderAt, crashesAfter }),
+      ),
+    ),
+  ),
+);
+
 const anyStep = fc.oneof(
   often(6, { is: 'write' }),
   often(7, { is: 'snapshot' }, { is: 'late snapshot' }),
@@ -64,17 +74,22 @@ const anyStep = fc.oneof(
   often(1, { is: 'writeback' }),
   often(2, { is: 'SNAP sync' }),
   often(2, { is: 'election', leads: true }, { is: 'election', leads: false }),
+  often(1, { is: 'idle elections' }),
+  often(3, ...DISCARDED_WRITES),
   often(4, { is: 'scheduled purge' }),
   often(4, { is: 'verification' }, { is: 'early purge' }),
   often(3, { is: 'kill', during: 'a snapshot' }),
   often(3, { is: 'kill', during: 'a write' }, { is: 'kill', during: 'nothing' }),
   often(2, { is: 'power loss', leaves: 'emptied' }, { is: 'power loss', leaves: 'cut' }),
-  fc.record({
-    is: fc.constant('damaged snapshots'),
-    positions: fc.subarray([0, 1, 2, 3], { minLength: 1 }),
-    damage: fc.constantFrom('cut', 'flipped bit', 'removed'),
-  }),
-  fc.record({ is: fc.constant('removed log'), position: fc.nat(3) }),
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      is: fc.constant('damaged snapshots'),
+      positions: fc.subarray([0, 1, 2, 3], { minLength: 1 }),
+      damage: fc.constantFrom('cut', 'flipped bit', 'removed'),
+    }),
+  },
+  { weight: 2, arbitrary: fc.record({ is: fc.constant('removed log'), position: fc.nat(3) }) },
 ) as fc.Arbitrary<Step>;
 
 const repeat = (count: number, ...steps: Step[]): Step[] => Array.from({ length: count }, () => steps).flat();
@@ -140,4 +155,30 @@ describe.each<ServerKind['mode']>(['standalone', 'member', 'member with the exte
     const run = await createRunner();
     expect(await run({ mode, compression: '.gz' }, steps)).toBe('serving');
   });
+});
+
+it('a member with the extension serves after a crash at any step of a sync that discards a write', async () => {
+  const run = await createRunner();
+  const later: Step[] = [{ is: 'restart' }, { is: 'snapshot' }, { is: 'scheduled purge' }, { is: 'restart' }];
+  for (const step of DISCARDED_WRITES) {
+    const steps = [step, ...later];
+    const outcome = await run({ mode: 'member with the extension', compression: '' }, steps).catch(String);
+    expect(outcome, JSON.stringify(step)).toBe('serving');
+  }
+});
+
+it('a snapshot with a discarded write does not justify a purge', async () => {
+  const run = await createRunner();
+  const steps: Step[] = [
+    ...SEVERAL_SNAPSHOTS,
+    {
+      is: 'discarded write',
+      leads: true,
+      restarts: false,
+      nextLeaderAt: 'a later write',
+      crashesAfter: undefined,
+    },
+    { is: 'scheduled purge' },
+  ];
+  expect([await run({ mode: 'member', compression: '' }, steps), run.purgeCount]).toEqual(['serving', 1]);
 });

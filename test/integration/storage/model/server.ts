@@ -6,7 +6,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Finding, hasErrors } from '../../../../src/findings/finding.ts';
 import { Purge } from '../../../../src/storage/io/purge.ts';
+import { updateTimeline } from '../../../../src/storage/reach.ts';
 import { checkTruncatedSnapshots } from '../../../../src/storage/snapshot-findings.ts';
+import { addEpochs, type EpochRecord } from '../../../../src/storage/timeline.ts';
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import { writeStartupFiles } from '../../../../src/supervisor/jvm/launch.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
@@ -14,6 +16,8 @@ import { type MemberDescription, readVolumeState } from '../../../../src/supervi
 import { checkFallback, predictFallback } from '../../../../src/supervisor/startup/snapshot-fallback.ts';
 import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
 import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
+import { handleDiscardedSnapshots } from '../../../../src/supervisor/tasks/track-history.ts';
+import { formatZxid, isEpochStart } from '../../../../src/zookeeper/zxid.ts';
 import { buildTxns, type Compression, makeTestZxid, type Txn } from '../../../support/data-files.ts';
 import { createMember, createObservation } from '../../../unit/supervisor/startup/member.ts';
 import { type Damage, Disk } from './disk.ts';
@@ -21,6 +25,27 @@ import { type Damage, Disk } from './disk.ts';
 export interface ServerKind {
   readonly mode: 'standalone' | 'member' | 'member with the extension';
   readonly compression: Compression;
+}
+
+/** The steps of a sync after a truncation, in their order (Truncation.java). */
+export const SYNC_STEPS = [
+  'question',
+  'log',
+  'snapshot',
+  'newer snapshots',
+  'epoch',
+  'older snapshots',
+] as const;
+
+/** A leader saves an uncommitted write in a snapshot, and gets no quorum. The next leader discards the write. */
+interface DiscardedWrite {
+  readonly is: 'discarded write';
+  /** False if this server only receives that snapshot. */
+  readonly leads: boolean;
+  readonly restarts: boolean;
+  /** The zxid of the next leader. After a later write, it sends a snapshot without asking for a truncation. */
+  readonly nextLeaderAt: 'the last write' | 'the start of its epoch' | 'a later write';
+  readonly crashesAfter: (typeof SYNC_STEPS)[number] | undefined;
 }
 
 export type Step =
@@ -32,6 +57,9 @@ export type Step =
   /** An early purge relies on the last verification, however much has happened since. */
   | { readonly is: 'scheduled purge' | 'verification' | 'early purge' }
   | { readonly is: 'election'; readonly leads: boolean }
+  /** This server is elected again and again, and nothing is written in between. */
+  | { readonly is: 'idle elections' }
+  | DiscardedWrite
   | { readonly is: 'kill'; readonly during: 'nothing' | 'a write' | 'a snapshot' }
   | { readonly is: 'power loss'; readonly leaves: 'emptied' | 'cut' }
   /** The server is stopped, and the files at these positions, counted from the newest, are damaged. */
@@ -51,7 +79,10 @@ export class ModelServer {
   #epoch = 0;
   /** Every write that this server has acknowledged, to a client or to its leader. */
   #acknowledged: Txn[] = [];
+  readonly #discarded = new Set<bigint>();
   #openLog: Txn[] = [];
+  /** The epochs that the supervisor has yet to add to its timeline. */
+  #newEpochs: EpochRecord[] = [];
   #isEpochRecorded = true;
   /** The snapshot at which the supervisor has begun a new record, because a crash had kept it from recording an epoch. */
   #recordStart = 0n;
@@ -105,6 +136,15 @@ export class ModelServer {
         return disk.flush();
       case 'election':
         return this.#elect(step.leads);
+      case 'idle elections':
+        for (let count = 0; count < 3 && !this.#isStandalone; count += 1) {
+          this.#elect(true);
+          await this.#poll();
+          disk.writeSnapshot(this.#zxid, [...this.#acknowledged]);
+        }
+        return;
+      case 'discarded write':
+        return this.#discardWrite(step);
       case 'SNAP sync':
         return this.#receiveSnapshot();
       case 'poll':
@@ -175,10 +215,78 @@ export class ModelServer {
   #elect(leads: boolean): void {
     if (this.#isStandalone) return;
     if (leads) this.#snapshot();
+    this.#proposeEpoch();
+    this.#writeEpoch('currentEpoch');
+  }
+
+  #proposeEpoch(): void {
     this.#epoch += 1;
     this.#isEpochRecorded = false;
-    for (const name of ['acceptedEpoch', 'currentEpoch'])
-      writeFileSync(join(this.disk.path, name), `${this.#epoch}`);
+    const parent = (this.#acknowledged.at(-1)?.zxid ?? 0n).toString(16);
+    this.#newEpochs.push({ epoch: this.#epoch, id: '00000000', parent });
+    this.#writeEpoch('acceptedEpoch');
+  }
+
+  #writeEpoch(name: 'acceptedEpoch' | 'currentEpoch'): void {
+    writeFileSync(join(this.disk.path, name), `${this.#epoch}`);
+  }
+
+  async #discardWrite({ leads, restarts, nextLeaderAt, crashesAfter }: DiscardedWrite): Promise<void> {
+    // Without the extension, a truncation keeps the write.
+    const canTruncate = this.#kind.mode === 'member with the extension';
+    if (this.#isStandalone || (!canTruncate && nextLeaderAt !== 'a later write')) return;
+    if (leads) this.#write();
+    else this.#acknowledged.push(this.#createTxn());
+    const txn = this.#createTxn();
+    this.#discarded.add(txn.zxid);
+    if (leads) this.disk.writeLog([...this.#openLog, txn]);
+    else if (canTruncate) await this.#run?.recorder.expectSnapshot();
+    this.disk.writeSnapshot(txn.zxid, [...this.#acknowledged, txn]).isFlushed = !leads;
+    this.#openLog = [];
+    if (restarts) {
+      await this.#stop();
+      await this.#launch();
+    }
+    this.#proposeEpoch();
+    if (nextLeaderAt === 'a later write') this.#acknowledged.push(this.#createTxn());
+    await this.#syncAfterDiscarding(txn.zxid - 1n, nextLeaderAt, crashesAfter);
+    if (crashesAfter !== undefined) {
+      await this.#launch(txn.zxid - 1n);
+      const hasNewEpoch = SYNC_STEPS.indexOf(crashesAfter) >= SYNC_STEPS.indexOf('epoch');
+      if (!hasNewEpoch) await this.#syncAfterDiscarding(txn.zxid - 1n, nextLeaderAt, undefined);
+    }
+    this.#checkLoadedData();
+    await this.#poll();
+  }
+
+  async #syncAfterDiscarding(
+    keptZxid: bigint,
+    leaderAt: DiscardedWrite['nextLeaderAt'],
+    lastStep: DiscardedWrite['crashesAfter'],
+  ): Promise<void> {
+    const { disk } = this;
+    const isTruncating = leaderAt !== 'a later write';
+    const leaderZxid = leaderAt === 'the last write' ? keptZxid : this.#zxid;
+    const setAside = (afterZxid: bigint) => {
+      for (const file of isTruncating ? disk.snapshots : [])
+        if (file.zxid > afterZxid && !isEpochStart(file.zxid)) disk.damage(file, 'removed');
+    };
+    const steps = {
+      question: async () => {
+        if (isTruncating) await this.#run?.recorder.expectTruncation(keptZxid);
+        if (this.#kind.mode === 'member with the extension') await this.#run?.recorder.expectSnapshot();
+      },
+      log: () => isTruncating && disk.cutLogs(keptZxid),
+      snapshot: () =>
+        Object.assign(disk.writeSnapshot(leaderZxid, [...this.#acknowledged]), { isFlushed: true }),
+      'newer snapshots': () => setAside(leaderZxid),
+      epoch: () => this.#writeEpoch('currentEpoch'),
+      'older snapshots': () => setAside(keptZxid),
+    };
+    for (const step of SYNC_STEPS) {
+      await steps[step]();
+      if (step === lastStep) return;
+    }
   }
 
   /** The member gets writes that it never logs. ZooKeeper flushes this one snapshot itself. */
@@ -192,8 +300,16 @@ export class ModelServer {
   }
 
   async #poll(): Promise<void> {
-    await this.#run?.recorder.poll();
-    this.#isEpochRecorded = true;
+    if (this.#run === undefined) return;
+    const { context, recorder } = this.#run;
+    const records = this.#newEpochs.splice(0);
+    if (records.length > 0)
+      await context.stateFile.update((current) => updateTimeline(current, (it) => addEpochs(it, records)));
+    await handleDiscardedSnapshots(context);
+    this.#checkDeletions();
+    await recorder.poll();
+    // The start of an epoch is not recorded until the epoch has a write.
+    this.#isEpochRecorded = !isEpochStart(this.#zxid);
   }
 
   async #stop(): Promise<void> {
@@ -204,8 +320,18 @@ export class ModelServer {
   }
 
   async #start(): Promise<void> {
+    await this.#launch();
+    this.#checkLoadedData();
+    this.#openLog = [];
+    if (this.#isStandalone) this.#snapshot();
+    else this.#elect(false);
+  }
+
+  /** In the middle of a sync, the server has to have only the writes up to `lastZxid`. */
+  async #launch(lastZxid = this.#zxid): Promise<void> {
     const base = this.disk.load()?.snapshot.zxid;
-    const isComplete = base !== undefined && this.#listMissing().length === 0;
+    const isComplete =
+      base !== undefined && this.#listMissing().length === 0 && this.#listDiscarded().length === 0;
     const refusal = (await this.#runSupervisor()) ?? (await this.#askAboutFallback());
     if (refusal !== undefined) {
       // As documented, a truncated log from before the record began counts as a gap.
@@ -214,12 +340,18 @@ export class ModelServer {
       throw new Refusal(refusal);
     }
     if (base === undefined) throw new Refusal('ZooKeeper finds no valid snapshot');
-    const missing = this.#listMissing().map((zxid) => zxid.toString(16));
-    if (missing.length > 0) throw new Error(`the server has started without ${missing}`);
+    const missing = this.#listMissing().filter((zxid) => zxid <= lastZxid);
+    if (missing.length > 0) throw new Error(`the server has started without ${missing.map(formatZxid)}`);
     if (!this.#isEpochRecorded) this.#recordStart = base;
-    this.#openLog = [];
-    if (this.#isStandalone) this.#snapshot();
-    else this.#elect(false);
+  }
+
+  #checkLoadedData(): void {
+    const wrong = [...this.#listMissing(), ...this.#listDiscarded()];
+    if (wrong.length > 0) throw new Error(`the data differs from the leader's in ${wrong.map(formatZxid)}`);
+  }
+
+  #listDiscarded(): bigint[] {
+    return (this.disk.load()?.txns ?? []).map(({ zxid }) => zxid).filter((zxid) => this.#discarded.has(zxid));
   }
 
   /** Runs the supervisor up to the launch of the JVM. Returns the reason if it refuses. */
@@ -264,7 +396,11 @@ export class ModelServer {
   #checkDeletions(): void {
     for (const { name, zxid, txns } of this.disk.refresh()) {
       const older = this.disk.snapshots.filter(({ looksComplete }) => looksComplete).slice(1);
-      if (!older.some((file) => file.zxid > zxid && file.txns && file.isFlushed))
+      if (
+        !older.some(
+          (file) => file.zxid > zxid && file.isFlushed && file.txns && !this.#discarded.has(file.zxid),
+        )
+      )
         throw new Error(`${name} was deleted, but no newer snapshot is intact, flushed and final`);
       const lastZxid = txns?.at(-1)?.zxid ?? 0n;
       if (name.startsWith('log.') && older.some((file) => file.zxid < lastZxid))

@@ -98,16 +98,16 @@ describe('a member that needs a snapshot', () => {
     expect(await guard.mayReceiveSnapshot()).toBe(isAccepted);
   });
 
-  it('records that a TRUNC sync will write one, before it allows the sync', async () => {
+  it('lowers the recorded reach before it allows a TRUNC sync', async () => {
     const { context } = await createContext();
-    const expectSnapshot = vi.fn(async () => undefined);
+    const expectTruncation = vi.fn(async () => undefined);
     const guard = new JoinGuard(
       context,
       { recordCheck: () => undefined } as never,
-      { expectSnapshot } as never,
+      { expectTruncation } as never,
     );
     expect(await guard.mayTruncate(0x1_0000_0005n)).toBe(true);
-    expect(expectSnapshot).toHaveBeenCalledOnce();
+    expect(expectTruncation).toHaveBeenCalledExactlyOnceWith(0x1_0000_0005n);
   });
 
   it('refuses it from a silent leader that was marked during the startup', async () => {
