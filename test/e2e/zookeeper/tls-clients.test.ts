@@ -1,8 +1,10 @@
 /** Who gets in through the extension's TLS port, compared with ZooKeeper by itself. */
 import { execFileSync } from 'node:child_process';
+import { appendFileSync, cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { CA_EXTENSION } from '../../support/openssl.ts';
+import { getTestJavaHome } from '../../support/real-members.ts';
 import {
   AS_IF_BUSY,
   AS_IF_QUIET,
@@ -211,6 +213,9 @@ describe.runIf(hasExtension)('the TLS port', () => {
     });
 
     it('presents a renewed certificate to the next connection', async () => {
+      expect(await exchangeOverTls(server.address, pki.read('client'), 'ruok')).toMatchObject({
+        server: 'server',
+      });
       server.replaceKeyStore(pki.readKeyStore('renewed'));
       expect(await exchangeOverTls(server.address, pki.read('client'), 'ruok')).toMatchObject({
         server: 'renewed',
@@ -232,6 +237,21 @@ describe.runIf(hasExtension)('the TLS port', () => {
       server.replaceTrustStore(pki.text('ca.crt'));
       await expect.poll(() => identify(server.address, pki.read('client'))).toBe('CN=client');
     });
+  });
+
+  it('refuses a signature with SHA-1 if the JDK is one that disables it', async () => {
+    const javaHome = join(pki.directory, 'java-home');
+    mkdirSync(javaHome);
+    symlinkSync(join(getTestJavaHome(), 'lib'), join(javaHome, 'lib'));
+    cpSync(join(getTestJavaHome(), 'conf'), join(javaHome, 'conf'), { recursive: true, dereference: true });
+    appendFileSync(
+      join(javaHome, 'conf/security/java.security'),
+      '\njdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, rsa_pkcs1_sha1\n',
+    );
+    const server = await startTlsServers(pki, { flags: `${AS_IF_BUSY} -Djava.home=${javaHome}` });
+    onTestFinished(() => server.close());
+    expect(await identify(server.address, { ...pki.read('rsa'), ...TLS_1_2 })).toBe('CN=rsa,O=Shop\\, Inc.');
+    expect(signWithSha1(server)).toBe('');
   });
 
   it('of ZooKeeper by itself admits the valid clients, so the comparison means something', async () => {

@@ -71,6 +71,7 @@ describe('probe evaluation', () => {
     ],
     ['ZooKeeper has no quorum and ZK_READINESS is "serving"', { srvr: noQuorum, readiness: 'serving' }],
     ['ZooKeeper is read-only and ZK_READINESS is "serving"', { srvr: readOnly, readiness: 'serving' }],
+    ['the TLS port is not open yet', { findUnopenedTlsPort: () => 2281 }],
     ['the member is shutting down', { phase: 'stopping' }],
     ['ZooKeeper no longer responds during shutdown', { phase: 'stopping', ruok: frozen, srvr: noQuorum }],
   ])('the readiness probe fails, but the liveness and startup probes pass, when %s', (_case, state) =>
