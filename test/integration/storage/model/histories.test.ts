@@ -95,7 +95,7 @@ const anyStep = fc.oneof(
 const repeat = (count: number, ...steps: Step[]): Step[] => Array.from({ length: count }, () => steps).flat();
 
 /** A purge needs more than three snapshots to delete anything. */
-const SEVERAL_SNAPSHOTS = repeat(2, { is: 'late snapshot' }, { is: 'write' }, { is: 'snapshot' });
+const SEVERAL_SNAPSHOTS = repeat(2, { is: 'snapshot' }, { is: 'late snapshot' }, { is: 'write' });
 
 describe.each<ServerKind['mode']>(['standalone', 'member', 'member with the extension'])('a %s', (mode) => {
   it.each(['', '.gz'] as const)('keeps the rules in any history of snapshot%s files', async (compression) => {

@@ -130,7 +130,7 @@ export class ModelServer {
         return void this.#writeAndSnapshot();
       case 'late snapshot':
         this.#openLog = [];
-        this.#write();
+        for (let count = 0; count < 2; count += 1) this.#write();
         return void this.#snapshot();
       case 'writeback':
         return disk.flush();
