@@ -85,7 +85,7 @@ jobs:
           path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-long-${{ strategy.job-index }}
           restore-keys: apache-
-      - run: .ci/install-packages
+      - run: .ci/install-packages --long
       - run: npm ci
       - run: npm run build
       - run: npm run ${{ matrix.run }}

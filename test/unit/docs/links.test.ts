@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { listReleasesSince } from '../../support/releases.ts';
@@ -13,10 +13,34 @@ const SHIPPED_DIRECTORIES = ['src', 'bin', 'image', 'chart'];
 /** Matches a path such as docs/runbook.md#anchor, unless it is part of a URL or of a longer path. */
 const DOCS_LINK = /(?<![\w./-])(?:\.\.\/)*((?:docs\/[\w/-]+|chart\/README|[A-Z]+)\.md\b(?:#[\w-]+)?)/g;
 
-/** Runs git and returns its output lines. In CI, the clone may belong to another user. */
-function runGit(...args: string[]): string[] {
-  return execaSync('git', ['-c', `safe.directory=${root}`, ...args], { cwd: root, lines: true }).stdout;
+const GENERATED_DIRECTORIES = [
+  '.cache',
+  '.git',
+  '.vitest',
+  'build',
+  'coverage',
+  'dist',
+  'node_modules',
+  'stage',
+];
+
+/** Lists the files without git, which a source archive lacks. */
+function listFiles(directory: string): string[] {
+  return readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
+    const path = relative(root, join(root, directory, entry.name));
+    if (entry.isDirectory()) return GENERATED_DIRECTORIES.includes(entry.name) ? [] : listFiles(path);
+    return entry.isFile() ? [path] : [];
+  });
 }
+
+/** In CI, the clone may belong to another user. */
+const runGit = (...args: string[]) =>
+  execaSync('git', ['-c', `safe.directory=${root}`, ...args], { cwd: root, reject: false });
+
+const FIRST_RELEASE_WITH_LINKS = '945e3505';
+const hasHistory = !runGit('cat-file', '-e', FIRST_RELEASE_WITH_LINKS).failed;
+if (!hasHistory)
+  process.stderr.write('SKIPPED: without the git history, the links of earlier releases were not checked\n');
 
 /** Returns whether the target of a link in `fromFile` exists: the file and, if the link has one, the anchor. */
 function isValidLink(link: string, fromFile: string): boolean {
@@ -27,10 +51,7 @@ function isValidLink(link: string, fromFile: string): boolean {
   return listAnchors(readRepoFile(target)).has(anchor);
 }
 
-/** Returns the documentation links in the shipped files of the working tree, or of the given commits. */
-function findDocsLinks(commits: readonly string[] = ['--untracked']): string[] {
-  const search = ['grep', '-I', '-h', '--no-color', '-F', '-e', '.md'];
-  const text = runGit(...search, ...commits, '--', ...SHIPPED_DIRECTORIES).join('\n');
+function findDocsLinks(text: string): string[] {
   return [...new Set([...text.matchAll(DOCS_LINK)].map(([, link = '']) => link))];
 }
 
@@ -38,9 +59,7 @@ const findBroken = (links: string[], fromFile = 'README.md') =>
   links.filter((link) => !isValidLink(link, fromFile));
 
 describe('links between Markdown pages', () => {
-  const pages = runGit('ls-files', '--cached', '--others', '--exclude-standard', '*.md').filter((path) =>
-    existsSync(join(root, path)),
-  );
+  const pages = listFiles('.').filter((path) => path.endsWith('.md'));
 
   it('the link check covers Markdown pages in the repository root and in subdirectories', () => {
     expect(pages).toEqual(expect.arrayContaining(['README.md', 'chart/README.md', 'docs/runbook.md']));
@@ -53,16 +72,21 @@ describe('links between Markdown pages', () => {
 
 describe('documentation links', () => {
   it('documentation links in the source, the manifests, the chart and the alerts point to existing targets', () => {
-    const links = findDocsLinks();
+    const links = findDocsLinks(SHIPPED_DIRECTORIES.flatMap(listFiles).map(readRepoFile).join('\n'));
     expect(links).toContain('docs/runbook.md#zookeeperwithoutquorum');
     expect(findBroken(links)).toEqual([]);
   });
 
-  it("the pages and sections that recent releases link to still exist, because the links are in users' logs", () => {
-    const links = findDocsLinks(listReleasesSince('945e3505'));
-    expect(links).toContain('docs/security.md#rotate-a-password');
-    expect(findBroken(links)).toEqual([]);
-  });
+  it.runIf(hasHistory)(
+    "the pages and sections that recent releases link to still exist, because the links are in users' logs",
+    () => {
+      const search = ['grep', '-I', '-h', '--no-color', '-F', '-e', '.md'];
+      const commits = listReleasesSince(FIRST_RELEASE_WITH_LINKS);
+      const links = findDocsLinks(runGit(...search, ...commits, '--', ...SHIPPED_DIRECTORIES).stdout);
+      expect(links).toContain('docs/security.md#rotate-a-password');
+      expect(findBroken(links)).toEqual([]);
+    },
+  );
 });
 
 describe('the link checker', () => {
