@@ -64,6 +64,8 @@ jobs:
           - torture -- --full-heap
           - torture -- --low-limits
           - torture -- --low-limits --mixed
+          - torture -- --frequent-purges
+          - torture -- --members 1 --frequent-purges
           - torture -- --self-test
           - torture -- --only "data damaged" --faults 100
           - starts
