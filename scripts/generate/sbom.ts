@@ -20,9 +20,10 @@ interface Component {
 
 /**
  * Lists the installed packages in dpkg's status file. Debian's advisories name source packages, such as glibc for libc6.
- * Trivy reads them from its own properties, and Grype from the `upstream` qualifier.
+ * Trivy reads them from its own properties, and Grype from the `upstream` qualifier. Grype finds no advisories if `distro`
+ * is a code name, such as trixie.
  */
-export function listDebianPackages(dpkgStatus: string, distribution: string): Component[] {
+export function listDebianPackages(dpkgStatus: string, debianVersion: string): Component[] {
   return dpkgStatus.split('\n\n').flatMap((paragraph) => {
     const readField = (name: string) => new RegExp(`^${name}: (.*)$`, 'm').exec(paragraph)?.[1];
     const [name, version, arch] = [readField('Package'), readField('Version'), readField('Architecture')];
@@ -31,7 +32,7 @@ export function listDebianPackages(dpkgStatus: string, distribution: string): Co
     const [, source = name, sourceVersion = version] =
       /^(\S+)(?: \((.+)\))?$/.exec(readField('Source') ?? '') ?? [];
     const upstream = encodeURIComponent(`${source}@${sourceVersion}`);
-    const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${arch}&distro=${distribution}&upstream=${upstream}`;
+    const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${arch}&distro=debian-${debianVersion}&upstream=${upstream}`;
     const properties = [
       { name: 'aquasecurity:trivy:SrcName', value: source },
       { name: 'aquasecurity:trivy:SrcVersion', value: sourceVersion },
@@ -148,7 +149,7 @@ export function listGoModules(program: Buffer, version: string): Component[] {
 const readText = (path: string) => readFileSync(path, 'utf8');
 const readOsRelease = () => readText('/etc/os-release');
 const readDebianPackages = (path: string) =>
-  listDebianPackages(readText(path), readField(readOsRelease(), 'VERSION_CODENAME'));
+  listDebianPackages(readText(path), readField(readOsRelease(), 'VERSION_ID'));
 
 function listServerComponents(): Component[] {
   const { node } = process.versions;

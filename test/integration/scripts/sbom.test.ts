@@ -34,11 +34,11 @@ Version: 1
 `;
 
 it('the SBOM lists installed Debian packages with their source packages, and omits removed ones', () => {
-  const components = listDebianPackages(STATUS, 'trixie');
+  const components = listDebianPackages(STATUS, '13');
   expect(components.map(({ purl }) => purl)).toEqual([
-    'pkg:deb/debian/bash@5.2.37-2%2Bb5?arch=amd64&distro=trixie&upstream=bash%405.2.37-2%2Bb5',
-    'pkg:deb/debian/libc6@2.41-12?arch=amd64&distro=trixie&upstream=glibc%402.41-12',
-    'pkg:deb/debian/bsdutils@1%3A2.41-5?arch=amd64&distro=trixie&upstream=util-linux%402.41-5',
+    'pkg:deb/debian/bash@5.2.37-2%2Bb5?arch=amd64&distro=debian-13&upstream=bash%405.2.37-2%2Bb5',
+    'pkg:deb/debian/libc6@2.41-12?arch=amd64&distro=debian-13&upstream=glibc%402.41-12',
+    'pkg:deb/debian/bsdutils@1%3A2.41-5?arch=amd64&distro=debian-13&upstream=util-linux%402.41-5',
   ]);
   expect(components.at(-1)?.properties?.map(({ value }) => value)).toEqual(['util-linux', '2.41-5']);
 });
