@@ -25,6 +25,17 @@ const OTHER_SOURCES = [
   `${BETA}/azure-allowed-service-tags`,
 ];
 
+/** The annotations and classes that reveal a load balancer that ignores source ranges, always or in some setups. */
+const MAY_IGNORE_RANGES: Readonly<Record<string, RegExp>> = {
+  Hetzner: /^load-balancer\.hetzner\.cloud\//,
+  // Only its network load balancers read them.
+  'Alibaba Cloud': /^service\.beta\.kubernetes\.io\/ali(baba-)?cloud-/,
+  // With IP targets, they work only if the load balancer has a security group.
+  AWS: /aws-load-balancer-(nlb-target-type=ip|type=nlb-ip)$|^class=eks\.amazonaws\.com\/nlb$/,
+  // Its network load balancer writes no rules by default.
+  'Oracle Cloud': /^oci\.oraclecloud\.com\/load-balancer-type=nlb$/i,
+};
+
 /** With a class, the cloud's own controller ignores the Service, and so its annotations. */
 const requireValue =
   (key: string, value: string) =>
@@ -94,7 +105,14 @@ export function findRestriction(service: YamlValue): Restriction | undefined {
   const ranges = [...commonRanges, ...azureRanges];
   const hasRanges = ranges.length > 0 && !coversEveryAddress(ranges);
   const widening = OTHER_SOURCES.find((key) => read(key));
-  if (hasRanges && widening === undefined && (commonRanges.length > 0 || className === undefined))
+  const hints = [...annotations, ['class', className]].map((entry) => entry.join('='));
+  const [ignoringCloud] =
+    Object.entries(MAY_IGNORE_RANGES).find(([, pattern]) => hints.some((hint) => pattern.test(hint))) ?? [];
+  if (
+    hasRanges &&
+    (widening ?? ignoringCloud) === undefined &&
+    (commonRanges.length > 0 || className === undefined)
+  )
     return {
       isCertain: true,
       description: `only ${ranges.join(', ')}${commonRanges.length > 0 ? '' : ' on Azure'}`,
@@ -102,6 +120,8 @@ export function findRestriction(service: YamlValue): Restriction | undefined {
   const [cloud] =
     Object.entries(INTERNAL_RULES).find(([, isInternal]) => isInternal({ read, className })) ?? [];
   if (cloud !== undefined) return { isCertain: true, description: `internal on ${cloud}` };
+  if (hasRanges && ignoringCloud !== undefined)
+    return { isCertain: false, description: `unknown whether ${ignoringCloud} applies its source ranges` };
   const [key, value] =
     [...annotations].find(
       (entry) =>

@@ -193,6 +193,12 @@ describe('how the ports of a workload are reached', () => {
     ['unknown', { 'service.beta.kubernetes.io/azure-allowed-service-tags': 'Internet' }, RANGES],
     ['unknown', { [`${AWS}-security-groups`]: 'sg-1' }, RANGES],
     ['internal on AWS', { [`${AWS}-security-groups`]: 'sg-1', [`${AWS}-internal`]: 'true' }, RANGES],
+    ['unknown', { 'load-balancer.hetzner.cloud/location': 'fsn1' }, RANGES],
+    ['internal on Hetzner', { 'load-balancer.hetzner.cloud/disable-public-network': 'true' }, RANGES],
+    ['unknown', { 'service.beta.kubernetes.io/alibaba-cloud-loadbalancer-spec': 'slb.s1.small' }, RANGES],
+    ['unknown', { [`${AWS}-nlb-target-type`]: 'ip' }, RANGES],
+    ['only 10.0.0.0/8', { [`${AWS}-nlb-target-type`]: 'instance' }, RANGES],
+    ['unknown', { 'oci.oraclecloud.com/load-balancer-type': 'nlb' }, RANGES],
     ['only 10.0.0.0/8', { [AZURE]: 'True' }, RANGES],
     ['no restriction found', { 'external-dns.alpha.kubernetes.io/hostname': 'zk.internal' }],
   ])('a load balancer is "%s" with %j %j', async (expected, annotations, spec) => {
