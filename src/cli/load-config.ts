@@ -143,7 +143,18 @@ export function allowsBackup({ findings }: ConfigResolution): boolean {
 
 /** Returns the configuration for a command that connects to the members. An invalid configuration exits with code 78. */
 export async function loadClientConfig(flags: ConfigFlags): Promise<ResolvedConfig> {
-  const { config, findings } = await resolveConfigWithServerList(flags);
+  return requireClientConfig(await resolveConfigWithServerList(flags));
+}
+
+/** Like `loadClientConfig`, but returns the errors about TLS, because the members can be queried in spite of them. */
+export async function loadStatusConfig(flags: ConfigFlags) {
+  const resolution = await resolveConfigWithServerList(flags);
+  const config =
+    (allowsBackup(resolution) && resolution.unvalidatedConfig) || requireClientConfig(resolution);
+  return { config, tlsErrors: resolution.findings.filter(({ severity }) => severity === 'error') };
+}
+
+function requireClientConfig({ config, findings }: ConfigResolution): ResolvedConfig {
   if (config !== undefined && !hasErrors(findings)) return config;
   for (const finding of findings) printToStderr(formatFindingLine(finding));
   throw new CliError(

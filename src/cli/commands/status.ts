@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { styleText } from 'node:util';
+import { formatFindingLine } from '../../findings/finding.ts';
 import type { StatusContext } from '../../health/ensemble/diagnosis.ts';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
@@ -24,8 +25,8 @@ import { ExitCode } from '../../util/exit-codes.ts';
 import { mentionsFullVolume } from '../../util/system-errors.ts';
 import { listCurrentMembers } from '../current-members.ts';
 import type { FlagsOf } from '../definitions.ts';
-import { loadClientConfig } from '../load-config.ts';
-import { print, printJson } from '../output.ts';
+import { loadStatusConfig } from '../load-config.ts';
+import { print, printJson, printToStderr } from '../output.ts';
 import { redrawScreen, startWatching } from '../watch.ts';
 
 type OutputFormat = FlagsOf<'status'>['output'];
@@ -43,9 +44,18 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   process.env['UV_THREADPOOL_SIZE'] ??= '64';
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
   const platform = detectPlatform();
-  const config = connect === undefined ? await loadClientConfig(configFlags) : undefined;
+  const { config, tlsErrors = [] } = connect === undefined ? await loadStatusConfig(configFlags) : {};
+  const pluginContext = readPluginContext(shouldWatch === true);
+  const tlsCauses = tlsErrors.map((finding) => ({
+    pod: '',
+    cause: formatFindingLine(finding),
+    next: 'zk-entrypoint check',
+  }));
+  // JSON has no causes, and during --watch they would get outdated.
+  if (shouldWatch || output === 'json') for (const { cause } of tlsCauses) printToStderr(cause);
   const context = {
-    ...readPluginContext(shouldWatch === true),
+    ...pluginContext,
+    causes: [...(shouldWatch ? [] : tlsCauses), ...(pluginContext.causes ?? [])],
     platform,
     isBackupScheduled: config?.settings.isBackupScheduled,
   };

@@ -87,6 +87,11 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       secure.certify(first, { fileOverrides: { 'tls.key': secure.authority.issue('DNS:other')['tls.key'] } });
       await expect.poll(() => fetchMemberFindingCodes(first)).toContain('ZK-TLS-020');
       expect((await sendRuok(first)).serial).toBe(serial);
+      const status = await first.run(['status']);
+      expect(status).toMatchObject({
+        exitCode: 1,
+        stdout: expect.stringMatching(/^Degraded: 3 of 3 voters.*ZK-TLS-/s),
+      });
       secure.certify(first);
       // Before ZooKeeper 3.8.5, the client port does not reload its certificate (client.certReload).
       if (getTestZooKeeperHome().includes('3.8.0'))
