@@ -1,7 +1,7 @@
 # Pushing the tag v1.2.3 releases version 1.2.3, which must match package.json. The workflow publishes the npm package,
 # the signed chart and images, their SBOMs, and the single executables for amd64 and arm64. Nothing is published
 # until all of them have been built and checked. A manual run is a rehearsal, which stops at that point.
-# CONTRIBUTING.md has the steps.
+# docs/design/releases.md has the steps.
 name: release
 on:
   push:
@@ -33,7 +33,7 @@ jobs:
           grep -q "^## \[${version%%-*}\]" CHANGELOG.md ||
             { echo "::error::CHANGELOG.md has no section [${version%%-*}]"; exit 1; }
           echo "version=$version" >>"$GITHUB_OUTPUT"
-      - name: Check that the repository is set up for a release (CONTRIBUTING.md)
+      - name: Check that the repository is set up for a release (docs/design/releases.md)
         run: |
           [[ $IMAGE =~ ^[a-z0-9.:-]+/[a-z0-9][a-z0-9._/-]*$ ]] ||
             { echo "::error::Set the repository variables REGISTRY and IMAGE, in lowercase"; exit 1; }
