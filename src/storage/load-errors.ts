@@ -112,7 +112,7 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-079',
     directory: 'data',
     remedy: () =>
-      'the snapshot lacks an ACL (ZOOKEEPER-4689); make room for a copy of the snapshot on the volume, and start with ZK_EXTENSION=false, so that zk-entrypoint adds the ACL from the transaction log',
+      'the snapshot lacks an ACL (ZOOKEEPER-4689); make room for a copy of the snapshot on the volume, and restart this member, so that zk-entrypoint adds the ACL from the transaction log',
   },
   // ZooKeeper has tried every snapshot and could load none (FileSnap.deserialize).
   { pattern: /Not able to find valid snapshots in .*/, code: 'ZK-VOLUME-005', directory: 'data' },

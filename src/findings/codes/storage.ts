@@ -273,8 +273,8 @@ export const storageCodes = {
     severity: 'error',
     title: 'A snapshot lacks an ACL',
     cause:
-      'ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. zk-entrypoint normally handles this in one of two ways. Its Java extension, an add-on to the ZooKeeper server, can load such a snapshot. If the extension is off, zk-entrypoint instead rewrites the snapshot at startup, and adds the missing ACL from the transaction log. On this member, either Java could not load the extension, or the rewrite failed. The data is intact, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.',
-    fix: 'Make sure that the data volume has room for a copy of the newest snapshot. Then start the member once with `ZK_EXTENSION=false`, which makes zk-entrypoint rewrite the snapshot with the missing ACL. This fix needs no other member, so it also works for a standalone server.',
+      'ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. At every start, zk-entrypoint rewrites such a snapshot, and adds the missing ACL from the transaction log. On this member, the rewrite failed, and the server ran without the Java extension, which can load the snapshot as it is. The data is intact, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.',
+    fix: 'Make sure that the data volume has room for a copy of the newest snapshot. Then restart the member. This fix needs no other member, so it also works for a standalone server.',
   },
   'ZK-VOLUME-080': {
     severity: 'note',

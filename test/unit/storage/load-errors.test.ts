@@ -22,7 +22,7 @@ const diagnose = (cause: string, overrides: Partial<LoadErrorContext> = {}) => {
 
 describe('diagnosing why ZooKeeper could not load its data', () => {
   it.each<[string, RegExp]>([
-    ['java.lang.RuntimeException: Failed to fetch acls for 12', /079 .*ZOOKEEPER-4689.*ZK_EXTENSION=false/],
+    ['java.lang.RuntimeException: Failed to fetch acls for 12', /079 .*ZOOKEEPER-4689.*make room/],
     [
       'java.io.IOException: Found null in /data/version-2/currentEpoch',
       /010 \/data\/version-2: ZooKeeper cannot load the data: "Found null in .*"; .*the epoch of its newest transaction/,
