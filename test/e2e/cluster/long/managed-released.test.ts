@@ -42,7 +42,7 @@ it.each(CASES)(
       isDone: false,
       output: expect.stringContaining(`${follower} is on hold`),
     });
-    // The hooks of 945e3505 fail while a member is down, so docs/upgrading.md rolls back without them.
+    // The hooks of 945e3505 fail while a member is down, so docs/earlier-builds.md rolls back without them.
     await rollBack(...(commit === '945e3505' ? ['--no-hooks'] : ['--wait', '--wait-for-jobs']));
     expect(await release.helmStatus()).toBe('deployed');
     await namespace.kubectl('zk', 'release', follower);
