@@ -2,6 +2,7 @@ import type { MissingCapabilities } from '../machine/capabilities.ts';
 import { electionFaults } from './elections.ts';
 import type { Fault } from './fault.ts';
 import { fullVolumesFault } from './full-volumes.ts';
+import { greedyFaults } from './greedy.ts';
 import { laggingFault } from './lagging.ts';
 import { leaderFaults } from './leaders.ts';
 import { membershipFaults } from './membership.ts';
@@ -24,6 +25,7 @@ export const randomFaults: readonly Fault[] = [
   fullVolumesFault,
   ...networkFaults,
   laggingFault,
+  ...greedyFaults,
   ...rolloutFaults,
   restoreFault,
   newHistoryFault,
@@ -38,6 +40,7 @@ const SINGLE_SERVER_KINDS = [
   'member KILL',
   'power loss',
   'volume full',
+  'greedy client',
 ];
 
 /** The kinds of fault that a server survives without getting data from others. */
