@@ -1,5 +1,6 @@
 /** Compares the throughput of a typical load with zkServer.sh: 48 sessions, each with one request at a time, 10% writes. */
 import { randomUUID } from 'node:crypto';
+import type { Endpoint } from '../support/pipelining-client.ts';
 import { PacketConnection } from '../support/session-swarm.ts';
 import { int, OPEN_ACL, text } from '../support/transactions.ts';
 import { type ClientEnsemble, startClientEnsemble } from './client-ensemble.ts';
@@ -13,10 +14,13 @@ import type { TlsSetup } from './tls.ts';
 const SESSIONS = 48;
 const WRITE_SHARE = 0.1;
 const DATA = 'x'.repeat(200);
-/** After 40 s, the JVM's compiler still takes almost half of the CPU time. */
-const WARM_UP_MS = 90_000;
+/** After half as many turns, the JVM's compiler still takes almost half of the CPU time. */
+const WARM_UP_TURNS = 40;
 const TURN_MS = 2_000;
 const OP = { create: 1, getData: 4, setData: 5 };
+
+/** Sends requests until `endMs`, and adds their latencies to the list. */
+type Session = (endMs: number, latenciesMs: number[]) => Promise<void>;
 
 interface Turn {
   readonly perSecond: number;
@@ -57,26 +61,26 @@ async function measureInTurns(
   const ensembles: ClientEnsemble[] = [];
   try {
     for (const contender of contenders) ensembles.push(await startClientEnsemble(contender));
-    for (const ensemble of ensembles) await runTurn(ensemble, WARM_UP_MS);
-    const turns = ensembles.map((): Turn[] => []);
-    for (let round = 0; round < rounds; round += 1)
-      for (const [index, ensemble] of ensembles.entries())
-        turns[index]?.push(await runTurn(ensemble, TURN_MS));
-    return turns;
+    const loads = await Promise.all(ensembles.map(openSessions));
+    const turns = loads.map((): Turn[] => []);
+    for (let round = 0; round < WARM_UP_TURNS + rounds; round += 1)
+      for (const [index, sessions] of loads.entries()) turns[index]?.push(await runTurn(sessions));
+    return turns.map((all) => all.slice(WARM_UP_TURNS));
   } finally {
     for (const ensemble of ensembles) await ensemble.close();
   }
 }
 
-async function runTurn({ endpoints }: ClientEnsemble, durationMs: number): Promise<Turn> {
-  const sessions = await Promise.all(
-    endpoints.flatMap((endpoint) =>
-      Array.from({ length: SESSIONS / endpoints.length }, () => openSession(endpoint)),
-    ),
-  );
+function openSessions({ endpoints }: ClientEnsemble): Promise<Session[]> {
+  const openAt = (endpoint: Endpoint) =>
+    Array.from({ length: SESSIONS / endpoints.length }, () => openSession(endpoint));
+  return Promise.all(endpoints.flatMap(openAt));
+}
+
+async function runTurn(sessions: readonly Session[]): Promise<Turn> {
   const latenciesMs: number[] = [];
   const startMs = performance.now();
-  await Promise.all(sessions.map((run) => run(startMs + durationMs, latenciesMs)));
+  await Promise.all(sessions.map((run) => run(startMs + TURN_MS, latenciesMs)));
   return {
     perSecond: (1_000 * latenciesMs.length) / (performance.now() - startMs),
     p99Ms: percentile(latenciesMs, 99),
@@ -84,7 +88,7 @@ async function runTurn({ endpoints }: ClientEnsemble, durationMs: number): Promi
 }
 
 /** The client shares the cores with the servers, so it encodes each request only once, and uses no promises. */
-async function openSession({ tls, ...server }: ClientEnsemble['endpoints'][number]) {
+async function openSession({ tls, ...server }: Endpoint): Promise<Session> {
   const connection = new PacketConnection(server, tls);
   const path = text(`/${randomUUID()}`);
   const frame = (...fields: Buffer[]) => text(Buffer.concat([int(1), ...fields]));
@@ -92,7 +96,7 @@ async function openSession({ tls, ...server }: ClientEnsemble['endpoints'][numbe
   const write = frame(int(OP.setData), path, text(DATA), int(-1));
   await connection.openSession(40_000);
   await connection.exchange(int(1), int(OP.create), path, text(DATA), OPEN_ACL, int(1));
-  return (endMs: number, latenciesMs: number[]) =>
+  return (endMs, latenciesMs) =>
     new Promise<void>((resolve, reject) => {
       let sentMs = performance.now();
       void connection.closed.then(() => reject(new Error('the server has closed a connection')));
@@ -102,9 +106,8 @@ async function openSession({ tls, ...server }: ClientEnsemble['endpoints'][numbe
         const nowMs = performance.now();
         latenciesMs.push(nowMs - sentMs);
         sentMs = nowMs;
-        if (nowMs < endMs) return void connection.socket.write(Math.random() < WRITE_SHARE ? write : read);
-        resolve();
-        connection.socket.destroy();
+        if (nowMs < endMs) connection.socket.write(Math.random() < WRITE_SHARE ? write : read);
+        else resolve();
       };
       connection.socket.write(read);
     });

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import zkentrypoint.FewerThreads;
 import zkentrypoint.ServerSetup;
 import zkentrypoint.flow.Transport;
 import zkentrypoint.tls.NettyInternals;
@@ -23,6 +24,10 @@ import zkentrypoint.tls.TlsPort;
 public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
   static final AttributeKey<NettyServerCnxn> CONNECTION = AttributeKey.valueOf("NettyServerCnxn");
   private static final String OWN_HANDLER = "servercnxnfactory";
+
+  static {
+    FewerThreads.applyDefaults();
+  }
 
   /** These fields are set before the port opens. The first is null on a plaintext port. */
   private TlsPort tlsPort;

@@ -5,10 +5,15 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import zkentrypoint.FewerThreads;
 import zkentrypoint.ServerSetup;
 
 /** ZooKeeper's NIO connection factory, whose connections have flow control. */
 public final class ExtendedNioFactory extends NIOServerCnxnFactory {
+  static {
+    FewerThreads.applyDefaults();
+  }
+
   /** Continues with connections that have waited. */
   final ExecutorService resumer = createPool("NIOResumer", 1);
   /** Reads the first message of each connection. Four-letter commands block, so no selector thread may run them. */
