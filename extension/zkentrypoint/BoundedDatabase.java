@@ -38,10 +38,10 @@ abstract class BoundedDatabase extends ZKDatabase {
 
   abstract long estimateTreeBytes();
 
-  /** A standalone server has no leader to shorten the end of a session, and a leader may lack the extension. */
+  /** A standalone server has no leader to shorten the end of a session. */
   @Override
   public boolean append(Request request) throws IOException {
-    TransactionLimit.shortenSessionEnd(request);
+    request.setTxn(TransactionLimit.shortenSessionEnd(request.getTxn()));
     if (!super.append(request)) return false;
     appendedZxid = request.getHdr().getZxid();
     return true;
@@ -67,7 +67,6 @@ abstract class BoundedDatabase extends ZKDatabase {
   @Override
   public void addCommittedProposal(Request request) {
     Request transaction = copyTransaction(request);
-    TransactionLimit.shortenSessionEnd(transaction);
     long bytes = COPIES * HeapBudget.measure(transaction.getTxn());
     logLock.writeLock().lock();
     try {
@@ -86,8 +85,8 @@ abstract class BoundedDatabase extends ZKDatabase {
 
   /** A request also refers to the client's connection and message, which can be large even if it was rejected. */
   private static Request copyTransaction(Request request) {
-    Request copy =
-        new Request(request.sessionId, request.cxid, request.type, request.getHdr(), request.getTxn(), request.zxid);
+    Record txn = TransactionLimit.shortenSessionEnd(request.getTxn());
+    Request copy = new Request(request.sessionId, request.cxid, request.type, request.getHdr(), txn, request.zxid);
     copy.setTxnDigest(request.getTxnDigest());
     return copy;
   }

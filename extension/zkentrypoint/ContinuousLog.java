@@ -81,7 +81,7 @@ final class ContinuousLog implements TxnIterator {
 
   @Override
   public Record getTxn() {
-    return log.getTxn();
+    return TransactionLimit.shortenSessionEnd(log.getTxn());
   }
 
   @Override

@@ -28,7 +28,7 @@ final class ExtendedLeader extends Leader {
 
   @Override
   public Proposal propose(Request request) throws XidRolloverException {
-    TransactionLimit.shortenSessionEnd(request);
+    request.setTxn(TransactionLimit.shortenSessionEnd(request.getTxn()));
     Proposal proposal = super.propose(request);
     pacer.pace(request.zxid, getProposalStats().getLastBufferSize());
     return proposal;

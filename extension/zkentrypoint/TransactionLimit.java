@@ -1,5 +1,7 @@
 package zkentrypoint;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,11 +19,11 @@ import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.CreateTTLRequest;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.server.DataTree;
-import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.auth.ProviderRegistry;
 import org.apache.zookeeper.server.auth.ServerAuthenticationProvider;
 import org.apache.zookeeper.txn.CloseSessionTxn;
@@ -31,17 +33,26 @@ import org.apache.zookeeper.txn.CloseSessionTxn;
  * its transaction. A larger one makes the followers leave their leader, and a log unreadable. It has no state.
  */
 public final class TransactionLimit {
-  /** The supervisor passes the limit that applies without the extension (src/config/max-record-size.ts). */
-  public static final long MAX_BYTES =
-      Long.getLong("zkentrypoint.maxTransactionBytes", 2L * BinaryInputArchive.maxBuffer);
+  /** If the supervisor has raised what this server can read, it passes the usual limit (src/supervisor/jvm/read-limit.ts). */
+  public static final long MAX_BYTES = Long.getLong("zkentrypoint.maxTransactionBytes", getReadLimit());
   /** The header, the digest and a count. */
   private static final int ENVELOPE_BYTES = 48;
   private static final int SEQUENCE_NUMBER_BYTES = 10;
 
   private TransactionLimit() {}
 
+  /** BinaryInputArchive keeps this to itself. */
+  private static long getReadLimit() {
+    int extraBytes = Integer.getInteger("zookeeper.jute.maxbuffer.extrasize", BinaryInputArchive.maxBuffer);
+    return (long) BinaryInputArchive.maxBuffer + Math.max(1024, extraBytes);
+  }
+
   /** Returns the size of the transaction for a write, or a few bytes more (PrepRequestProcessor.pRequest2Txn). */
   public static long predictBytes(Record write, List<Id> identities) {
+    // A learner sends its client's identities to the leader with each write, and the same limit applies to them.
+    if (write instanceof AuthPacket) {
+      return ENVELOPE_BYTES + measure(new Id("", new String(((AuthPacket) write).getAuth(), UTF_8)));
+    }
     // Invalid UTF-8 grows when it is decoded, so the length of the request does not tell its size.
     long bytes = ENVELOPE_BYTES + measure(write);
     if (!(write instanceof MultiOperationRecord)) return bytes + predictGrowth(write, identities);
@@ -98,20 +109,18 @@ public final class TransactionLimit {
    * in the same transaction (DataTree.killSession). The list only lets a replay update the parents of znodes that a
    * snapshot already lacks (ZOOKEEPER-3145), so one child of each parent is enough.
    */
-  static void shortenSessionEnd(Request request) {
-    if (!(request.getTxn() instanceof CloseSessionTxn)) return;
-    CloseSessionTxn txn = (CloseSessionTxn) request.getTxn();
-    if (ENVELOPE_BYTES + measure(txn) <= MAX_BYTES) return;
+  static Record shortenSessionEnd(Record txn) {
+    if (!(txn instanceof CloseSessionTxn) || ENVELOPE_BYTES + measure(txn) <= MAX_BYTES) return txn;
     Set<String> parents = new HashSet<>();
     List<String> kept = new ArrayList<>();
     long bytes = ENVELOPE_BYTES;
-    for (String path : txn.getPaths2Delete()) {
+    for (String path : ((CloseSessionTxn) txn).getPaths2Delete()) {
       if (!parents.add(path.substring(0, path.lastIndexOf('/')))) continue;
       bytes += measure(new CloseSessionTxn(List.of(path)));
       if (bytes > MAX_BYTES) break;
       kept.add(path);
     }
-    request.setTxn(new CloseSessionTxn(kept));
+    return new CloseSessionTxn(kept);
   }
 
   /** Adds the omitted paths again before a transaction is applied. ZooKeeper would log all of them as unexpected. */

@@ -34,6 +34,11 @@ export function chooseExtension(
   return { standaloneExtensionJar: findUsableExtension(machine, input, javaVersion)?.jar };
 }
 
+/** Returns the jar if the server runs the extension, or as a standalone server its part for clients. */
+export function getExtensionJar(input: PlanInput): string | undefined {
+  return input.extension?.jar ?? input.standaloneExtensionJar;
+}
+
 /** Returns undefined if the installation is unknown. */
 function findUsableExtension(
   machine: Pick<Machine, 'findExtension'>,

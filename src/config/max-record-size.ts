@@ -1,5 +1,6 @@
 import { isKeySupportedBy } from '../zookeeper/config-keys.ts';
 import { hasFeature } from '../zookeeper/features.ts';
+import { getExtensionJar } from './extension.ts';
 import { getUserValue } from './render/entry.ts';
 import type { PlanInput } from './render/plan-input.ts';
 
@@ -22,5 +23,5 @@ export function mayWriteOversizedClose(input: PlanInput): boolean {
   const key = 'closeSessionTxn.enabled';
   const listsPaths =
     isKeySupportedBy(input.distribution.version, key) && !/^false$/i.test(getUserValue(key, input) ?? '');
-  return listsPaths && input.extension?.jar === undefined;
+  return listsPaths && getExtensionJar(input) === undefined;
 }

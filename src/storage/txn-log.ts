@@ -284,6 +284,10 @@ export function isCreateSessionRecord({ bytes }: LogRecord): boolean {
   return readTxnHeader(bytes).type === OpCode.createSession;
 }
 
+export function isCloseSessionRecord({ bytes }: LogRecord): boolean {
+  return readTxnHeader(bytes).type === OpCode.closeSession;
+}
+
 /** Checks for one of the no-op transactions with which a restore ends its log. ZooKeeper never assigns session 0. */
 export function isRestoreRecord({ bytes }: LogRecord): boolean {
   const { type, sessionId } = readTxnHeader(bytes);

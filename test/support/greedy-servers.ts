@@ -18,6 +18,7 @@ const ROLES = ['standalone', 'leader', 'follower', 'observer'] as const;
 const ENV = { ZK_TICK_TIME: '', ZK_MAX_SESSION_TIMEOUT: '120000', ZK_MAX_CLIENT_CNXNS: '0' };
 
 type Setup = [transport: (typeof TRANSPORTS)[number], role: (typeof ROLES)[number]];
+type Variables = Readonly<Record<string, string>>;
 type CreateEnsemble = (options: {
   size: number;
   observers: number;
@@ -37,8 +38,12 @@ export type GreedyServers = Awaited<ReturnType<typeof startGreedyServers>>;
 export async function startGreedyServers(
   transport: Setup[0],
   role: Setup[1],
-  createEnsemble: CreateEnsemble = createLocalEnsemble,
+  {
+    createEnsemble = createLocalEnsemble,
+    variables,
+  }: { createEnsemble?: CreateEnsemble; variables?: Variables } = {},
 ) {
+  const env = { ...ENV, ...variables };
   const cap = tryCapMemory(transport === 'NIO' ? 272 : 352);
   const wrapLaunch = (launch: Launcher) => cap?.wrap(launch) ?? launch;
   const observers = Number(role === 'observer');
@@ -47,10 +52,10 @@ export async function startGreedyServers(
   const tls =
     transport === 'NIO'
       ? undefined
-      : await startTlsServers(pki, { size, observers, env: ENV, wrapLaunch, createEnsemble });
+      : await startTlsServers(pki, { size, observers, env, wrapLaunch, createEnsemble });
   const ensemble =
     tls?.ensemble ??
-    (await createEnsemble({ size, observers, launch: wrapLaunch(createEntrypointLaunch(ENV)) }));
+    (await createEnsemble({ size, observers, launch: wrapLaunch(createEntrypointLaunch(env)) }));
   const { members } = ensemble;
   if (tls === undefined) for (const member of members) member.start();
   await waitForServingMembers(...members);

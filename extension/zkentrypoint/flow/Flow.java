@@ -18,6 +18,8 @@ public final class Flow {
   private static final int HEADER_BYTES = 3 * Integer.BYTES;
   /** A longer request is admitted before the rest of it is read. */
   private static final int READ_AHEAD_BYTES = 4 << 10;
+  /** Once a client has left, Netty's epoll transport reads all that it has sent, whether or not that is wanted. */
+  private static final int MAX_UNREAD_BYTES = 128 << 10;
   static final int EVENT_XID = -1;
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
@@ -66,6 +68,7 @@ public final class Flow {
         unread = join(NO_BYTES, bytes);
       }
     }
+    if (unread.remaining() > MAX_UNREAD_BYTES) throw new IOException("The client has left, and its requests are dropped");
     if (isHoldingRequests && account.isWaitingForTurn()) submitPing();
     awaitsRestOfRequest = longRequest != null && longRequest.hasRemaining();
     wantsBytes = !isHoldingRequests || unread.remaining() < READ_AHEAD_BYTES;

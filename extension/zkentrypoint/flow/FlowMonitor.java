@@ -32,7 +32,7 @@ public final class FlowMonitor {
   private static final int REPORTED_DELAY_MS = 500;
   private static final int REPORT_PERIOD_MS = 60_000;
   /** ZooKeeper is assumed to have finished the requests of a closed connection after this time. */
-  private static final int CLOSED_MS = 1_000;
+  private static final int CLOSED_MS = 500;
 
   private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
   private static final Counter DISCONNECTED =

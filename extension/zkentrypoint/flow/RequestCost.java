@@ -7,6 +7,7 @@ import org.apache.jute.Record;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.CreateTTLRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
@@ -114,17 +115,17 @@ final class RequestCost {
   }
 
   private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {
-    Record write = createRecordWithAcl(request.getInt(TYPE_OFFSET));
+    Record write = createGrowingRecord(request.getInt(TYPE_OFFSET));
     if (write == null) return ofLength(request, request.limit());
     long bytes = TransactionLimit.predictBytes(parse(request, write), transport.getConnection().getAuthInfo());
     if (bytes <= TransactionLimit.MAX_BYTES) return new RequestCost(WRITE_COPIES * bytes, false, null);
-    String refusal = "with its ACLs and sequence numbers, it would become a transaction of " + bytes
+    String refusal = "with its identities, ACLs and sequence numbers, it would grow to " + bytes
         + " bytes, but a member can read only " + TransactionLimit.MAX_BYTES + " (jute.maxbuffer)";
     return new RequestCost(0, false, refusal);
   }
 
   /** Returns null for the other types, whose transactions are as large as their requests. */
-  private static Record createRecordWithAcl(int type) {
+  private static Record createGrowingRecord(int type) {
     switch (type) {
       case OpCode.create:
       case OpCode.create2:
@@ -134,6 +135,8 @@ final class RequestCost {
         return new CreateTTLRequest();
       case OpCode.setACL:
         return new SetACLRequest();
+      case OpCode.auth:
+        return new AuthPacket();
       case OpCode.multi:
         return new MultiOperationRecord();
       default:

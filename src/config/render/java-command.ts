@@ -1,6 +1,6 @@
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
-import { getMaxRecordBytes } from '../max-record-size.ts';
+import { getExtensionJar } from '../extension.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -36,7 +36,7 @@ export function buildJavaCommand(
 ): JavaCommand {
   const { settings, distribution, heapBytes, java } = input;
   const heap = formatBytes(heapBytes);
-  const extensionJar = input.extension?.jar ?? input.standaloneExtensionJar;
+  const extensionJar = getExtensionJar(input);
   return {
     file: java,
     args: [
@@ -65,11 +65,8 @@ export function buildJavaCommand(
 
 function buildExtensionFlags(input: PlanInput): string[] {
   const { settings, distribution, extension, standaloneExtensionJar } = input;
-  const clientFlags = [
-    ...(usesNetty(settings) ? ['-Dzkentrypoint.servesTls=true'] : []),
-    ...buildRecordSizeFlags(input),
-  ];
-  if (standaloneExtensionJar !== undefined) return [...clientFlags, '-Dzkentrypoint.standalone=true'];
+  const tlsFlags = usesNetty(settings) ? ['-Dzkentrypoint.servesTls=true'] : [];
+  if (standaloneExtensionJar !== undefined) return [...tlsFlags, '-Dzkentrypoint.standalone=true'];
   if (extension?.jar === undefined) return [];
   const liftsSizeFactor =
     hasFeature(distribution.version, 'persistsDiffSync') &&
@@ -77,21 +74,7 @@ function buildExtensionFlags(input: PlanInput): string[] {
   return [
     ...(liftsSizeFactor ? [] : ['-Dzkentrypoint.keepSizeFactor=true']),
     ...(settings.deadNodeDetection ? [`-Dzkentrypoint.deadNodeProbePort=${settings.healthPort}`] : []),
-    ...clientFlags,
-  ];
-}
-
-/**
- * The extension writes no transaction that plain ZooKeeper cannot read, but it must read those that an earlier server
- * has logged or still proposes. The limit also applies to each field of a request, so it stays a small part of the heap.
- */
-function buildRecordSizeFlags(input: PlanInput): string[] {
-  const maxBytes = getMaxRecordBytes(input);
-  const extraBytes = Math.floor(input.heapBytes / 16);
-  const raisesLimit = extraBytes > maxBytes && getUserValue('jute.maxbuffer.extrasize', input) === undefined;
-  return [
-    `-Dzkentrypoint.maxTransactionBytes=${maxBytes}`,
-    ...(raisesLimit ? [`-Dzookeeper.jute.maxbuffer.extrasize=${extraBytes}`] : []),
+    ...tlsFlags,
   ];
 }
 

@@ -338,6 +338,11 @@ function describeProblems({ problems, details }: MemberSummary): string[] {
       `the member has rejected ${pluralize(details.rejectedTlsClients, 'TLS handshake')} since it started, usually because a client's certificate has expired or is from another CA; search its log for "Rejected the TLS client"`,
     );
   }
+  if (details?.disconnectedSlowClients) {
+    messages.push(
+      `the member has disconnected ${pluralize(details.disconnectedSlowClients, 'client')} since it started that stalled or could not keep up; search its log for "Disconnecting the client"`,
+    );
+  }
   if (details?.turnedAwayTlsClients) {
     messages.push(
       `the member has turned away ${pluralize(details.turnedAwayTlsClients, 'TLS connection')} since it started, because too many arrived at once; if sessions have expired, give it more CPU`,

@@ -35,6 +35,7 @@ import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 import { prepareSnapshots } from './prepare-snapshots.ts';
+import { buildReadLimitFlags } from './read-limit.ts';
 import { getServerSetup } from './server-setup.ts';
 import { startJvm } from './spawn.ts';
 
@@ -144,7 +145,8 @@ interface LaunchOptions {
 /** Starts the JVM, and begins to watch it for fatal errors. */
 export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   const { variables, lock, outputForwarder, jsonConverter, fatalErrorMonitor } = options;
-  const { input, plan } = context.state.member.config;
+  const { config } = context.state.member;
+  const { input, plan } = config;
   context.log.write('info', formatStartMessage(input));
   fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
@@ -154,7 +156,7 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
     questionHandlers: hasExtension
       ? { quorum: options.questionHandler, storage: fatalErrorMonitor }
       : undefined,
-    command: { ...plan.java, args: [...extensionFlags, ...plan.java.args] },
+    command: { ...plan.java, args: [...extensionFlags, ...buildReadLimitFlags(config), ...plan.java.args] },
     env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,
     outputForwarder,

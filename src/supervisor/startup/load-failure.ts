@@ -18,6 +18,7 @@ import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts'
 import { hasValidChecksum } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
+import { buildReadLimitFlags } from '../jvm/read-limit.ts';
 import type { Observation, VolumeState } from '../observation.ts';
 
 /**
@@ -174,11 +175,14 @@ const FORMAT_KEYS = [
  * Returns a string that changes whenever a data file, the ZooKeeper version or a setting that affects loading changes.
  * File changes are detected by ctime, which changes even if a file is copied back with its original modification time.
  */
-function computeDataFingerprint({ settings, distribution, plan, input }: ResolvedConfig): string {
+function computeDataFingerprint(config: ResolvedConfig): string {
+  const { settings, distribution, plan, input } = config;
   const { data, log } = listVolume(settings, distribution.version);
   const paths = [data, log].flatMap(({ path, names }) => [path, ...names.map((name) => join(path, name))]);
   const changeTimesMs = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0);
-  const maxBufferFlags = plan.java.args.filter((flag) => flag.includes('jute.maxbuffer'));
+  const maxBufferFlags = [...buildReadLimitFlags(config), ...plan.java.args].filter((flag) =>
+    flag.includes('jute.maxbuffer'),
+  );
   const formatValues = FORMAT_KEYS.flatMap((key) => {
     const value = getUserValue(key, input);
     return value === undefined ? [] : [`${key}=${value}`];

@@ -13,7 +13,7 @@ import {
   SlowLink,
 } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
-import { waitForServingMembers } from '../../support/real-members.ts';
+import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 import { getClientAddress } from '../../support/session-swarm.ts';
 import { hasExtension, readCounter } from '../../support/tls-server.ts';
 import { int, text } from '../../support/transactions.ts';
@@ -89,7 +89,8 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       const before = slow.sendMany(8, largeRead);
       const trigger = slow.send(request.create('/signal', '', 1));
       const after = slow.sendMany(1_000, request.exists('/lock'));
-      await sleep(1.5 * SHORT_SESSION_MS);
+      const [top] = await Promise.all([servers.member.run(['top']), sleep(1.5 * SHORT_SESSION_MS)]);
+      expect(top.stdout.match(/\S+(?=, slowed down)/g)).toEqual([slow.address]);
       expect(readWarnings()).toMatch(logged('Slowing down', slow.address));
       speedUp();
       await watch;
@@ -157,6 +158,16 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       .toBe(-101);
   });
 
+  if (isLongTestRun)
+    it('survives an application that leaves while the writes of its many connections wait', () =>
+      besidePoliteClient(async () => {
+        const writers = await Promise.all(Array.from({ length: 100 }, () => open()));
+        // During a burst, the kernel enlarges the receive buffers.
+        for (const writer of writers) await writer.sendMany(10, largeWrite);
+        for (const writer of writers) void writer.sendMany(5, largeWrite);
+        await Promise.all(writers.map(({ connection }) => connection.socket.end() && connection.closed));
+      }));
+
   if (role !== 'standalone')
     it('keeps the quorum through a burst of large writes while another member is paused', async () => {
       const { members, member, roles } = servers;
@@ -177,4 +188,33 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       await waitForServingMembers(paused);
       expect(paused.jvmPid()).toBe(pid);
     });
+});
+
+describe.runIf(hasExtension)('a Netty server', () => {
+  it('closes a connection whose reply it cannot send', async () => {
+    const launch = createEntrypointLaunch({
+      ZK_EXTRA_CONFIG: 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+      // This leaves room for small requests and replies, but not for a slice of a large reply.
+      SERVER_JVMFLAGS: [
+        '-Dio.netty.maxDirectMemory=16000 -Dio.netty.allocator.type=unpooled',
+        '-Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/java.nio=ALL-UNNAMED',
+      ].join(' '),
+    });
+    const ensemble = await startMembers({ size: 1, launch });
+    onTestFinished(() => ensemble.close());
+    const [{ host, port }] = ensemble.members;
+    const client = await PipeliningClient.open({ host, port });
+    for (let index = 0; index < 50; index += 1)
+      expect((await client.send(request.create(`/${String(index).padEnd(500, 'x')}`))).error).toBe(0);
+    expect((await client.send(request.getChildren('/'))).error).toBe(CONNECTION_LOSS);
+  });
+
+  it('sends 50 MB of pipelined reads without the extension, as plain ZooKeeper does', async () => {
+    const servers = await startGreedyServers('TLS', 'standalone', { variables: { ZK_EXTENSION: 'false' } });
+    onTestFinished(() => servers.close());
+    const client = await PipeliningClient.open(servers.endpoint);
+    onTestFinished(() => client.close());
+    client.readThrough(new SlowLink(100));
+    expect(countFailures(await client.sendMany(5_000, itemRead))).toBe(0);
+  });
 });

@@ -113,6 +113,10 @@ describe.runIf(hasExtension).each([1, 3])('an ensemble of %i', (size) => {
       [create('/n', acl(...Array(2_100).fill(entryOf('auth', '')))), 0],
       [{ type: 7, body: Buffer.concat([text('/first'), acl(...distinctEntries), int(-1)]) }, BAD_ARGUMENTS],
       [create('/n', acl(entryOf('digest', invalidUtf8))), BAD_ARGUMENTS],
+      [
+        { type: authenticate, body: Buffer.concat([int(0), text('digest'), text(invalidUtf8)]) },
+        BAD_ARGUMENTS,
+      ],
       [request.create('/last', 'x'.repeat(1_048_000)), 0],
     ];
     const replies = await Promise.all(cases.map(([operation]) => client.send(operation)));
@@ -131,6 +135,11 @@ describe.runIf(hasExtension).each([1, 3])('an ensemble of %i', (size) => {
     if (size === 1) await closing;
     else await expect.poll(() => entry.readLog().includes('Unreasonable length')).toBe(true);
     client.close();
+    if (size === 1) {
+      await stop(leader);
+      leader.start();
+      expect(await leader.waitForExit()).toMatchObject({ status: 78 });
+    }
     for (const member of [...members.filter((other) => other !== leader), leader]) {
       await stop(member);
       member.start({ launch: extended });

@@ -18,9 +18,11 @@ describe.runIf(hasExtension && canFilterPackets())('over a link of 100 Mbit/s', 
     '500 %s clients of a %s read the same 1 MB at once, and a new one gets in',
     async (transport, role) => {
       let ensemble: NetworkedEnsemble | undefined;
-      const servers = await startGreedyServers(transport, role, async (options) => {
-        ensemble = await createNetworkedEnsemble(options);
-        return ensemble;
+      const servers = await startGreedyServers(transport, role, {
+        async createEnsemble(options) {
+          ensemble = await createNetworkedEnsemble(options);
+          return ensemble;
+        },
       });
       const clients: PipeliningClient[] = [];
       onTestFinished(() => {

@@ -66,19 +66,6 @@ describe('the Java extension', () => {
     },
   );
 
-  it.each<[Variables, string[]]>([
-    [{}, ['maxTransactionBytes=2097150', 'extrasize=33554432']],
-    [{ ZK_REPLICAS: '1' }, ['maxTransactionBytes=2097150', 'extrasize=33554432']],
-    [{ JVMFLAGS: '-Djute.maxbuffer=50000000' }, ['maxTransactionBytes=100000000']],
-    [{ ZK_EXTRA_CONFIG: 'jute.maxbuffer.extrasize=2048' }, ['maxTransactionBytes=1050623']],
-    [{ ZK_EXTENSION: 'false' }, []],
-  ])('writes only what plain ZooKeeper reads, but can read more: %j', async (variables, expected) => {
-    const { args } = await resolve({ ...variables, ZK_HEAP_SIZE: '512m' }, { release: '3.9.6' });
-    expect(args.flatMap((arg) => /(maxTransactionBytes|extrasize)=.*/.exec(arg)?.[0] ?? [])).toEqual(
-      expected,
-    );
-  });
-
   it.each<[Variables, boolean]>([
     [{}, false],
     [{ ZK_EXTRA_CONFIG: 'snapshotSizeFactor=-1' }, true],

@@ -53,7 +53,7 @@ export const jvmSettings = {
   }),
   extension: defineSetting('ZK_EXTENSION', booleanType, true, {
     description:
-      'Whether members of an ensemble run ZooKeeper 3.8 to 3.10 with the Java extension, which shortens leader changes and restarts, and makes TLS connections cheaper, also on a standalone server. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
+      'Whether ZooKeeper 3.8 to 3.10 runs with the Java extension, which shortens leader changes and restarts, slows down greedy clients, and makes TLS connections cheaper. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
     goesTo: 'java command',
   }),
   deadNodeDetection: defineSetting('ZK_DEAD_NODE_DETECTION', booleanType, true, {
