@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { getExtensionJar } from '../../config/extension.ts';
 import { omitMainClass } from '../../config/render/java-command.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
@@ -245,8 +246,7 @@ export function createOomKillFinding(config: ResolvedConfig, { limitBytes = 0 }:
 /** Reads the newest logs only if the heap was exhausted, and the extension did not limit the cache. */
 function measureUnboundedCommitLog({ member, resolution }: ExitEvidence, exit: JvmExit): number | undefined {
   const { input, settings } = member.state.member.config;
-  const extensionJar = input.extension?.jar ?? input.standaloneExtensionJar;
-  const isBounded = extensionJar !== undefined && !member.state.observation.hasExtensionFailed;
+  const isBounded = getExtensionJar(input) !== undefined && !member.state.observation.hasExtensionFailed;
   if (isBounded || exit.exitCode !== OUT_OF_MEMORY_EXIT_CODE) return undefined;
   return measureCommitLog(settings.dataLogDir, readCommitLogCount(resolution.validationInput)).projectedBytes;
 }
