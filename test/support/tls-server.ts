@@ -1,7 +1,7 @@
 /** Real servers with a TLS port, and clients with every kind of certificate. */
 import { createPrivateKey } from 'node:crypto';
 import { once } from 'node:events';
-import { readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
@@ -15,7 +15,7 @@ import { queryMemberProbe } from './local-ensemble/member-actions.ts';
 import { reservePortBlock } from './local-ensemble/ports.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from './openssl.ts';
 import { poll } from './poll.ts';
-import { createEntrypointLaunch, getTestZooKeeperHome, getTestZooKeeperVersion } from './real-members.ts';
+import { createEntrypointLaunch, getTestJavaHome, getTestZooKeeperHome, getTestZooKeeperVersion } from './real-members.ts';
 import { int, long } from './transactions.ts';
 
 export const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
@@ -49,6 +49,16 @@ export function createPki() {
   const readKeyStore = (name: string) =>
     createPrivateKey(read(name).key).export({ type: 'pkcs8', format: 'pem' }) + read(name).cert;
   return { ...workspace, read, readKeyStore };
+}
+
+/** Returns a value for java.home whose own java.security ends with the given line. */
+export function copyJavaHome({ directory }: Pki, securityProperty: string): string {
+  const javaHome = join(directory, 'java-home');
+  mkdirSync(javaHome);
+  symlinkSync(join(getTestJavaHome(), 'lib'), join(javaHome, 'lib'));
+  cpSync(join(getTestJavaHome(), 'conf'), join(javaHome, 'conf'), { recursive: true, dereference: true });
+  appendFileSync(join(javaHome, 'conf/security/java.security'), `\n${securityProperty}\n`);
+  return javaHome;
 }
 
 interface TlsServerOptions {

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ final class SharedContext {
 
   private final X509ExtendedKeyManager keyManager;
   /** Null if there is no trust store. */
-  private final TrustManager trustManager;
+  private final X509ExtendedTrustManager trustManager;
   private final SSLParameters parameters;
   private SslContext boringSsl;
 
@@ -73,8 +74,20 @@ final class SharedContext {
     if (Stream.of("RSA", "EC").allMatch(type -> keyManager.getServerAliases(type, null) == null)) {
       return "the server's key is neither an RSA nor an EC key";
     }
+    if (trustManager != null && !Stream.of(trustManager.getAcceptedIssuers()).allMatch(SharedContext::suitsBoringSsl)) {
+      return "a trusted CA uses an algorithm that BoringSSL lacks";
+    }
     if (!OpenSsl.isAvailable()) return "BoringSSL cannot be loaded (" + OpenSsl.unavailabilityCause() + ")";
     return OpenSsl.versionString().equals("BoringSSL") ? null : "Netty has loaded another library than BoringSSL";
+  }
+
+  /**
+   * A client withholds a chain whose signatures the server does not offer to verify. A CA is assumed to sign with the
+   * same algorithm as in its own certificate.
+   */
+  private static boolean suitsBoringSsl(X509Certificate ca) {
+    return TlsEngines.canBoringSslVerify(ca.getPublicKey())
+        && !List.of("SHA512withECDSA", "Ed25519", "Ed448").contains(ca.getSigAlgName());
   }
 
   void enableBoringSsl() throws SSLException {

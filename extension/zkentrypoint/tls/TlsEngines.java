@@ -89,7 +89,7 @@ final class TlsEngines {
     }
   }
 
-  private static boolean canBoringSslVerify(PublicKey key) {
+  static boolean canBoringSslVerify(PublicKey key) {
     if (!(key instanceof ECPublicKey)) return key.getAlgorithm().equals("RSA");
     return ((ECPublicKey) key).getParams().getOrder().bitLength() <= 384;
   }

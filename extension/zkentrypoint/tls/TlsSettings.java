@@ -1,15 +1,10 @@
 package zkentrypoint.tls;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +26,17 @@ final class TlsSettings {
   /** The system properties that configure the JDK's side of a TLS server. ZooKeeper itself rejects renegotiation. */
   private static final Pattern JDK_PROPERTY = Pattern.compile(
       "jdk\\.tls\\.(?!client\\.|rejectClientInitiatedRenegotiation).*|com\\.sun\\.net\\.ssl\\..*|jsse\\..*");
+  private static final String NAMED_CURVES = "jdk.disabled.namedCurves";
+  /**
+   * The restrictions of the stock JDKs 11 to 25. They name what BoringSSL lacks, what {@link SharedContext} leaves out
+   * with the JDK's protocols and cipher suites, or what {@link Sha1Check} refuses.
+   */
+  private static final Pattern HONORED_RESTRICTION = Pattern.compile(String.join(
+      "|",
+      "SSLv3|TLSv1|TLSv1\\.1|DTLSv1\\.0|RC4|DES|3DES_EDE_CBC|anon|NULL|MD5withRSA|ECDH|TLS_RSA_\\*",
+      "DSA|DiffieHellman|DH keySize < \\d+|EC keySize < 224",
+      "(rsa_pkcs1|ecdsa|dsa)_sha1( usage HandshakeSignature)?",
+      "(secp(1\\d\\d|224)|sect|brainpool|X9\\.62 ).*|secp256k1"));
 
   private TlsSettings() {}
 
@@ -65,7 +71,8 @@ final class TlsSettings {
   static String findObstacleToBoringSsl() {
     if (!get("sslProvider").isEmpty()) return "ssl.sslProvider is set";
     if (Boolean.getBoolean("zookeeper.fips-mode")) return "fips-mode is set";
-    if (hasChangedAlgorithms()) return "jdk.tls.disabledAlgorithms is set";
+    String restriction = findUnknownRestriction();
+    if (restriction != null) return "jdk.tls.disabledAlgorithms has \"" + restriction + "\"";
     Stream<String> properties = System.getProperties().stringPropertyNames().stream()
         .filter(JDK_PROPERTY.asMatchPredicate())
         .map(name -> name + " is set");
@@ -73,17 +80,18 @@ final class TlsSettings {
     return Stream.concat(settings, properties).findFirst().orElse(null);
   }
 
-  /** Compares with the JDK's own file, which a user's file or the policy of the operating system can override. */
-  private static boolean hasChangedAlgorithms() {
-    String key = "jdk.tls.disabledAlgorithms";
-    Properties defaults = new Properties();
-    Path file = Path.of(System.getProperty("java.home"), "conf", "security", "java.security");
-    try (Reader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-      defaults.load(reader);
-    } catch (IOException error) {
-      return true;
-    }
-    return !Objects.equals(Security.getProperty(key), defaults.getProperty(key, "").trim());
+  /** Returns an entry of jdk.tls.disabledAlgorithms that BoringSSL might not honor, or null if there is none. */
+  private static String findUnknownRestriction() {
+    return listEntries("jdk.tls.disabledAlgorithms")
+        .flatMap(entry -> entry.equals("include " + NAMED_CURVES) ? listEntries(NAMED_CURVES) : Stream.of(entry))
+        .filter(HONORED_RESTRICTION.asMatchPredicate().negate())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Stream<String> listEntries(String securityProperty) {
+    String list = Objects.toString(Security.getProperty(securityProperty), "");
+    return Stream.of(list.split(",")).map(entry -> entry.trim().replaceAll("\\s+", " ")).filter(entry -> !entry.isEmpty());
   }
 
   private static String get(String key) {

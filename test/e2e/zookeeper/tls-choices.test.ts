@@ -8,10 +8,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { isListening } from '../../../src/platform/network/is-listening.ts';
 import { read, write } from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
+import { CA_EXTENSION } from '../../support/openssl.ts';
 import { getTestJavaHome, getTestZooKeeperHome } from '../../support/real-members.ts';
 import {
   AS_IF_BUSY,
   AS_IF_QUIET,
+  copyJavaHome,
   createPki,
   exchangeOverTls,
   hasBoringSsl,
@@ -124,6 +126,31 @@ describe.runIf(hasExtension)('a server', () => {
     ).toHaveLength(1);
     expect(await server.member.run(['check'])).toMatchObject({ exitCode: 0 });
   });
+
+  it("refuses an algorithm that the JDK's own java.security disables", async () => {
+    const javaHome = copyJavaHome(pki, 'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, TLS_AES_128_GCM_SHA256');
+    const { address } = await start({ flags: `-Djava.home=${javaHome}` });
+    expect(await identify(address, { ...client, ciphers: 'TLS_AES_128_GCM_SHA256' })).toBe('rejected');
+    expect(await identify(address, client)).toBe('CN=client');
+  });
+
+  const CA_ALGORITHMS = [
+    ['ed25519', ''],
+    ['ec:P-521', '-sha512'],
+    ['ec:P-256', '-sha512'],
+  ];
+
+  it.each(isLongTestRun ? CA_ALGORITHMS : CA_ALGORITHMS.slice(0, 1))(
+    'admits the clients of a CA with the key %s %s at their first attempt',
+    async (key, extraArgs) => {
+      pki.issue('other-ca', { key, extraArgs, extensions: [CA_EXTENSION] });
+      pki.issue('other', { issuer: 'other-ca', extraArgs });
+      pki.write('both.pem', pki.text('ca.crt') + pki.text('other-ca.crt'));
+      const server = await start({ config: { 'ssl.trustStore.location': join(pki.directory, 'both.pem') } });
+      expect(await identify(server.address, pki.read('other'))).toBe('CN=other');
+      await expectJdk(server);
+    },
+  );
 
   const JDK_CHOICES: [string, Parameters<typeof start>[0]][] = [
     [

@@ -1,14 +1,13 @@
 /** Who gets in through the extension's TLS port, compared with ZooKeeper by itself. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { CA_EXTENSION } from '../../support/openssl.ts';
-import { getTestJavaHome } from '../../support/real-members.ts';
 import {
   AS_IF_BUSY,
   AS_IF_QUIET,
   type ClientOptions,
+  copyJavaHome,
   createPki,
   exchangeOverTls,
   hasBoringSsl,
@@ -240,14 +239,7 @@ describe.runIf(hasExtension)('the TLS port', () => {
   });
 
   it('refuses a signature with SHA-1 if the JDK is one that disables it', async () => {
-    const javaHome = join(pki.directory, 'java-home');
-    mkdirSync(javaHome);
-    symlinkSync(join(getTestJavaHome(), 'lib'), join(javaHome, 'lib'));
-    cpSync(join(getTestJavaHome(), 'conf'), join(javaHome, 'conf'), { recursive: true, dereference: true });
-    appendFileSync(
-      join(javaHome, 'conf/security/java.security'),
-      '\njdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, rsa_pkcs1_sha1\n',
-    );
+    const javaHome = copyJavaHome(pki, 'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, rsa_pkcs1_sha1');
     const server = await startTlsServers(pki, { flags: `${AS_IF_BUSY} -Djava.home=${javaHome}` });
     onTestFinished(() => server.close());
     expect(await identify(server.address, { ...pki.read('rsa'), ...TLS_1_2 })).toBe('CN=rsa,O=Shop\\, Inc.');
