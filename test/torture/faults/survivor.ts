@@ -12,7 +12,7 @@ import { holdMembers, restoreIntoHeldMembers, runCommandOrThrow } from './restor
 const STEP_TIMEOUT_MS = 90_000;
 const POLL_INTERVAL_MS = 200;
 /** The other members use another client port, so that they acknowledge no write of the workload. */
-const OTHER_CLIENT_PORT = '2182';
+const OTHER_CLIENT_PORT = '2183';
 
 /**
  * Stops the survivor, after the other members have stopped. `startOthers` then lets those form a quorum without its
