@@ -1,6 +1,7 @@
 package zkentrypoint;
 
 import org.apache.zookeeper.server.quorum.LearnerHandler;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -10,6 +11,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: only the PrepRequestProcessor.
  */
 final class ProposalPacer {
+  private static final Logger LOG = LoggerFactory.getLogger(ProposalPacer.class);
   private static final long SLOWING_BYTES = Runtime.getRuntime().maxMemory() / 8;
   private static final long MAX_BYTES = 2 * SLOWING_BYTES;
   private static final int CHECK_INTERVAL_BYTES = 64 << 10;
@@ -30,7 +32,7 @@ final class ProposalPacer {
 
   /** Called after each proposal, before ZooKeeper passes it to the log. */
   void pace(long zxid, int bytes) {
-    while (log.isFull() && leader.server.isRunning()) LogBacklog.pause();
+    waitForLog();
     log.add(zxid, (long) LOG_COPIES * bytes);
     uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
     if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
@@ -42,13 +44,27 @@ final class ProposalPacer {
     }
   }
 
+  /** No write commits during this wait, so a leader whose log hangs gives way if the others can do without it. */
+  private void waitForLog() {
+    for (long waitedMs = 0; log.isFull() && leader.server.isRunning(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
+      if (waitedMs > peer.getSyncLimitMs() && !leader.getLearners().isEmpty() && !leader.server.lease.isLeaderNeeded()) {
+        LOG.warn("This leader gives way, because its transaction log has stalled");
+        peer.stepDown.disconnectLearners();
+        waitedMs = 0;
+      }
+      LogBacklog.pause();
+    }
+  }
+
   private boolean hasSlowLearner() {
     boolean isAnySlow = false;
     for (LearnerHandler learner : leader.getLearners()) {
+      // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
+      if (learner.getQueuedPackets().isEmpty()) continue;
       long bytes = ZooKeeperInternals.getQueuedBytes(learner);
       bytes += (long) PACKET_OVERHEAD_BYTES * learner.getQueuedPackets().size();
       if (bytes > MAX_BYTES) {
-        LoggerFactory.getLogger(ProposalPacer.class).warn(
+        LOG.warn(
             "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
             learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
         learner.shutdown();

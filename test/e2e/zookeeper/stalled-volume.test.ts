@@ -1,6 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { findMissingWrites } from '../../support/local-ensemble/writer.ts';
+import { PipeliningClient } from '../../support/pipelining-client.ts';
+import { request } from '../../support/raw-client.ts';
 import { buildTestExtension, waitForMemberLog, waitForServingMembers } from '../../support/real-members.ts';
 import {
   fetchEnsembleStatus,
@@ -9,6 +12,7 @@ import {
   startHangableMembers,
   startWriter,
 } from '../../support/stalled-members.ts';
+import { hasExtension } from '../../support/tls-server.ts';
 
 it('a leader with a hung volume is named, does not count for a hold, and gives way to writes', async () => {
   buildTestExtension();
@@ -50,3 +54,20 @@ it('a leader with a hung volume is named, does not count for a hold, and gives w
   expect(await findMissingWrites(leader, '/written', acknowledged)).toEqual([]);
   expect(ensemble.members.map((member) => member.jvmPid())).toEqual(pids);
 });
+
+it.runIf(hasExtension)(
+  'a leader with a hung volume gives way once large writes have filled its queue for the log',
+  async () => {
+    const ensemble = await startHangableMembers(3, { env: { ZK_READINESS: 'serving' } });
+    const leader = await ensemble.leader();
+    const { host, port } = ensemble.members.find((member) => member !== leader) as LocalMember;
+    const client = await PipeliningClient.open({ host, port });
+    onTestFinished(() => client.close());
+    await client.send(request.create('/written'));
+    const recover = hangVolume(leader);
+    void client.sendMany(100, GREEDY_REQUESTS.largeWrite);
+    await expect.poll(() => ensemble.leader().catch(() => leader)).not.toBe(leader);
+    recover();
+    await waitForServingMembers(...ensemble.members);
+  },
+);
