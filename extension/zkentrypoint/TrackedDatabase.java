@@ -40,7 +40,7 @@ final class TrackedDatabase extends BoundedDatabase {
   private static final boolean KEEPS_SIZE_FACTOR = Boolean.getBoolean("zkentrypoint.keepSizeFactor");
   /** Before 3.9.4, a learner leaves what it applies during a sync out of the commit log (ZOOKEEPER-4925). */
   private static final boolean SYNC_SKIPS_COMMIT_LOG = IS_BEFORE_3_9_4;
-  private static final int COMMIT_THREAD_WAIT_TICKS = 5;
+  private static final int THREAD_WAIT_TICKS = 5;
 
   final AppliedTransactions applied = new AppliedTransactions();
   final TrustedRange trustedRange = new TrustedRange();
@@ -224,7 +224,9 @@ final class TrackedDatabase extends BoundedDatabase {
    */
   @Override
   public long fastForwardDataBase() throws IOException {
-    if (!isInitialized() || !waitForCommitThread()) return super.fastForwardDataBase();
+    boolean knowsUnapplied = isInitialized() && waitForCommitThread();
+    if (!knowsUnapplied || logged.hasUnapplied()) waitForSnapshot();
+    if (!knowsUnapplied) return super.fastForwardDataBase();
     List<Request> requests;
     synchronized (appendLock) {
       // This server may vote only with what it has on disk.
@@ -256,9 +258,25 @@ final class TrackedDatabase extends BoundedDatabase {
     Thread thread = commitThread;
     if (thread == null) return true;
     commitThread = null;
+    return waitFor(thread);
+  }
+
+  /**
+   * A snapshot that is being written would get the uncommitted transactions too, although its name says otherwise, so
+   * nothing would set it aside. ZooKeeper keeps no reference to that thread (SyncRequestProcessor.run).
+   */
+  private void waitForSnapshot() {
+    Thread[] threads = new Thread[2 * Thread.activeCount()];
+    int count = Thread.enumerate(threads);
+    for (int index = 0; index < count; index++) {
+      if (threads[index].getName().equals("Snapshot Thread")) waitFor(threads[index]);
+    }
+  }
+
+  private boolean waitFor(Thread thread) {
     try {
       // A pause of this JVM uses up only one of the waits.
-      for (int tick = 0; tick < COMMIT_THREAD_WAIT_TICKS; tick++) {
+      for (int tick = 0; tick < THREAD_WAIT_TICKS; tick++) {
         thread.join(peer.getTickTime());
       }
       if (thread.isAlive()) LOG.warn("The thread {} has not ended", thread.getName());

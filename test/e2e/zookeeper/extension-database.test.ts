@@ -23,6 +23,10 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
     expect(await run('throwingTransactions')).toBe(expected);
   });
 
+  it('keeps an uncommitted transaction out of a snapshot that is being written', async () => {
+    expect(await run('electionDuringSnapshot')).toBe('snapshot 1, tree 2');
+  });
+
   it('applies all of a multi that ZooKeeper 3.9 has logged, which 3.8.0 by itself does not', async () => {
     const isSupported = isAtLeast(getTestZooKeeperVersion(), '3.8.2');
     expect(await run('multiWithCreate2', 'plain')).toBe(isSupported ? '3 3' : '1 1');

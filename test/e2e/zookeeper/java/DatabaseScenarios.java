@@ -67,7 +67,9 @@ public final class DatabaseScenarios {
         return watched;
       }
     };
-    database = isExtended ? new TrackedDatabase(files, new QuorumPeer()) : new ZKDatabase(files);
+    QuorumPeer peer = new QuorumPeer();
+    peer.setTickTime(2_000);
+    database = isExtended ? new TrackedDatabase(files, peer) : new ZKDatabase(files);
     database.loadDataBase();
   }
 
@@ -124,6 +126,20 @@ public final class DatabaseScenarios {
     for (int election = 0; election < 2; election++) steps.add(attempt(() -> Long.toHexString(database.fastForwardDataBase())));
     for (String path : List.of("/a", "/b", "/c")) steps.add(path + "=" + database.getData(path, new Stat(), null).length);
     return steps + " cached " + database.getCommittedLog().size();
+  }
+
+  /** A server leaves its quorum with an uncommitted transaction, while a snapshot has yet to reach that znode. */
+  String electionDuringSnapshot() throws Exception {
+    apply(create("/a", 1));
+    database.append(setData("/a", 2));
+    database.commit();
+    FutureTask<Integer> snapshot = new FutureTask<>(() -> {
+      Thread.sleep(1_000);
+      return database.getData("/a", new Stat(), null).length;
+    });
+    new Thread(snapshot, "Snapshot Thread").start();
+    database.fastForwardDataBase();
+    return "snapshot " + snapshot.get() + ", tree " + database.getData("/a", new Stat(), null).length;
   }
 
   /** A reader of the log throws an unchecked exception, as ZooKeeper's parsers do for some corrupt records. */
