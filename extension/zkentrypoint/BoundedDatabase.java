@@ -7,6 +7,7 @@ import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FilePadding;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.apache.zookeeper.txn.TxnDigest;
@@ -18,7 +19,7 @@ import org.apache.zookeeper.version.Info;
  * (ZOOKEEPER-4801), and whose transactions stay within the {@link TransactionLimit}.
  *
  * <p>Threads: the thread that applies transactions calls it. The write lock of ZKDatabase.logLock guards the entries,
- * and is held while the {@link HeapBudget} is called. The thread that writes the log sets the two zxids.
+ * and is held while the {@link HeapBudget} is called. The thread that writes the log sets the volatile fields.
  */
 abstract class BoundedDatabase extends ZKDatabase {
   static final boolean IS_BEFORE_3_9_4 = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
@@ -31,6 +32,7 @@ abstract class BoundedDatabase extends ZKDatabase {
   private long totalBytes;
   private volatile long appendedZxid;
   private volatile long flushedZxid;
+  private volatile long unflushedBytes;
 
   BoundedDatabase(FileTxnSnapLog files) {
     super(files);
@@ -44,7 +46,19 @@ abstract class BoundedDatabase extends ZKDatabase {
     request.setTxn(TransactionLimit.shortenSessionEnd(request.getTxn()));
     if (!super.append(request)) return false;
     appendedZxid = request.getHdr().getZxid();
+    flushBeforePadding(request);
     return true;
+  }
+
+  /**
+   * ZooKeeper 3.9 extends a log by writing a zero about preAllocSize after the position of the last flush
+   * (FileTxnLog.append). With a small preAllocSize, a large transaction can already be there, and gets corrupted.
+   */
+  private void flushBeforePadding(Request request) throws IOException {
+    long paddingBytes = FilePadding.getPreAllocSize();
+    if (paddingBytes <= 0 || paddingBytes > 2 * TransactionLimit.MAX_BYTES) return;
+    unflushedBytes += TransactionLimit.measureLogged(request.getTxn());
+    if (unflushedBytes >= paddingBytes) commit();
   }
 
   @Override
@@ -52,6 +66,7 @@ abstract class BoundedDatabase extends ZKDatabase {
     long zxid = appendedZxid;
     super.commit();
     flushedZxid = zxid;
+    unflushedBytes = 0;
   }
 
   long getFlushedZxid() {

@@ -133,6 +133,11 @@ public final class TransactionLimit {
     return new CloseSessionTxn(new ArrayList<>(owned));
   }
 
+  /** Includes the checksum, the length and the end mark of a record in the log. */
+  static long measureLogged(Record txn) {
+    return Long.BYTES + Integer.BYTES + 1 + ENVELOPE_BYTES + (txn == null ? 0 : measure(txn));
+  }
+
   private static long measure(Record record) {
     DataOutputStream counter = new DataOutputStream(OutputStream.nullOutputStream());
     try {

@@ -12,8 +12,8 @@ import type { Fault } from './fault.ts';
 
 /** Each load would exhaust the heap, or the size of a transaction, if nothing limited it. */
 const FULL_LOAD = { listings: 1_000, writes: 500, ephemerals: 1_100 };
-/** Members without the extension survive this much. */
-const LIGHT_LOAD = { listings: 10, writes: 10, ephemerals: 100 };
+/** Members without the extension survive this much. With the torture's preAllocSize, large writes would corrupt their logs. */
+const LIGHT_LOAD = { listings: 10, writes: 0, ephemerals: 100 };
 const LEAKING_SESSION_MS = 10_000;
 
 const GREEDY_DEFAULTS = {
