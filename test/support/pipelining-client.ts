@@ -21,6 +21,8 @@ export interface Reply {
   readonly bytes: number;
   /** How many watch events the client had received before this reply. */
   readonly eventsBefore: number;
+  /** The same for the replies to pings. */
+  readonly pingsBefore: number;
 }
 
 interface ClientOptions {
@@ -35,7 +37,7 @@ export class PipeliningClient {
   readonly credentials: Buffer;
   /** The paths of the watch events, in the order of their arrival. */
   readonly events: string[] = [];
-  answeredPings = 0;
+  #answeredPings = 0;
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #lastXid = 0;
 
@@ -53,10 +55,10 @@ export class PipeliningClient {
     this.connection = connection;
     this.credentials = response.subarray(8, 36);
     connection.onPacket = (packet) => this.#receive(packet);
-    const pinger = setInterval(() => this.ping(), response.readInt32BE(4) / 3);
+    const pinger = setInterval(() => connection.send(int(XID.ping), int(PING)), response.readInt32BE(4) / 3);
     void connection.closed.then(() => {
       clearInterval(pinger);
-      for (const resolve of this.#waiting.values()) resolve(this.#describeLoss());
+      for (const resolve of this.#waiting.values()) resolve(this.#describe(CONNECTION_LOSS));
     });
   }
 
@@ -65,7 +67,7 @@ export class PipeliningClient {
   }
 
   send({ type, body }: Operation): Promise<Reply> {
-    if (!this.isOpen) return Promise.resolve(this.#describeLoss());
+    if (!this.isOpen) return Promise.resolve(this.#describe(CONNECTION_LOSS));
     this.#lastXid += 1;
     const { socket } = this.connection;
     // The body is not copied, so a thousand large requests can share it.
@@ -78,10 +80,6 @@ export class PipeliningClient {
 
   sendMany(count: number, operation: Operation): Promise<Reply[]> {
     return Promise.all(Array.from({ length: count }, () => this.send(operation)));
-  }
-
-  ping(): void {
-    this.connection.send(int(XID.ping), int(PING));
   }
 
   /** Reads only as fast as the link allows, until the returned function is called. */
@@ -102,16 +100,16 @@ export class PipeliningClient {
   #receive(packet: Buffer): void {
     const xid = packet.readInt32BE(0);
     if (xid === XID.event) this.events.push(packet.toString('utf8', 28, 28 + packet.readInt32BE(24)));
-    if (xid === XID.ping) this.answeredPings += 1;
+    if (xid === XID.ping) this.#answeredPings += 1;
     if (xid < 0) return;
     const [[expectedXid, resolve] = []] = this.#waiting;
     if (xid !== expectedXid) throw new Error(`got the reply to request ${xid} before that to ${expectedXid}`);
     this.#waiting.delete(xid);
-    resolve?.({ error: packet.readInt32BE(12), bytes: packet.length, eventsBefore: this.events.length });
+    resolve?.(this.#describe(packet.readInt32BE(12), packet.length));
   }
 
-  #describeLoss(): Reply {
-    return { error: CONNECTION_LOSS, bytes: 0, eventsBefore: this.events.length };
+  #describe(error: number, bytes = 0): Reply {
+    return { error, bytes, eventsBefore: this.events.length, pingsBefore: this.#answeredPings };
   }
 }
 

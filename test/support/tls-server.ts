@@ -1,7 +1,15 @@
 /** Real servers with a TLS port, and clients with every kind of certificate. */
 import { createPrivateKey } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
@@ -15,7 +23,12 @@ import { queryMemberProbe } from './local-ensemble/member-actions.ts';
 import { reservePortBlock } from './local-ensemble/ports.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from './openssl.ts';
 import { poll } from './poll.ts';
-import { createEntrypointLaunch, getTestJavaHome, getTestZooKeeperHome, getTestZooKeeperVersion } from './real-members.ts';
+import {
+  createEntrypointLaunch,
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  getTestZooKeeperVersion,
+} from './real-members.ts';
 import { int, long } from './transactions.ts';
 
 export const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');

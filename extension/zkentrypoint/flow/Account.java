@@ -120,19 +120,6 @@ final class Account {
     return totalBytes + Math.min(cost, BUDGET_BYTES / 2) + Math.min(cost, BUDGET_BYTES / 8) <= BUDGET_BYTES;
   }
 
-  /** Lets a ping overtake a request that waits for its turn, because the client would hear nothing otherwise. */
-  boolean admitPing(int xid) {
-    synchronized (LOCK) {
-      if (isClosed) return false;
-      if (bytes > 0) {
-        resumesOnRelease = true;
-        return false;
-      }
-      charge(new Charge(xid, OVERHEAD_BYTES, false));
-      return true;
-    }
-  }
-
   /** Corrects the cost of the last request, which was admitted before it had arrived in full. */
   void correct(int xid, long cost) {
     synchronized (LOCK) {

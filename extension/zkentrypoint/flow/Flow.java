@@ -69,7 +69,6 @@ public final class Flow {
       }
     }
     if (unread.remaining() > MAX_UNREAD_BYTES) throw new IOException("The client has left, and its requests are dropped");
-    if (isHoldingRequests && account.isWaitingForTurn()) submitPing();
     awaitsRestOfRequest = longRequest != null && longRequest.hasRemaining();
     wantsBytes = !isHoldingRequests || unread.remaining() < READ_AHEAD_BYTES;
   }
@@ -140,24 +139,6 @@ public final class Flow {
     int anyVersion = -1;
     ByteBuffer standIn = ByteBuffer.allocate(4 * Integer.BYTES);
     transport.submit(standIn.putInt(request.getInt(0)).putInt(OpCode.delete).putInt(0).putInt(anyVersion).flip());
-  }
-
-  /** Takes the first ping out of the requests that wait. Clients do not match pings with the order of their requests. */
-  private void submitPing() throws IOException {
-    int start = unread.position();
-    while (unread.limit() - start >= HEADER_BYTES && !transport.isThrottled()) {
-      int length = unread.getInt(start);
-      if (length < 0 || length > READ_AHEAD_BYTES) return;
-      int end = start + LENGTH_BYTES + length;
-      if (end == start + HEADER_BYTES && unread.getInt(end - Integer.BYTES) == OpCode.ping) {
-        if (!account.admitPing(unread.getInt(start + LENGTH_BYTES))) return;
-        ByteBuffer ping = join(NO_BYTES, unread.duplicate().position(start + LENGTH_BYTES).limit(end));
-        unread = join(unread.duplicate().limit(start), unread.duplicate().position(end));
-        transport.submit(ping);
-        return;
-      }
-      start = end;
-    }
   }
 
   /**

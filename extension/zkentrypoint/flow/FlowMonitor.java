@@ -1,5 +1,6 @@
 package zkentrypoint.flow;
 
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.metrics.Counter;
+import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ServerMetrics;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -26,6 +28,7 @@ import zkentrypoint.ClientLog;
 public final class FlowMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
   private static final int STEP_MS = 250;
+  private static final int PING_XID = -2;
   /** How long a client with a very long session timeout, or none, may keep memory from the others. */
   private static final int MAX_STALL_MS = 30_000;
   /** A client is named once it has been slowed down for this long, and then at most once in each period. */
@@ -58,6 +61,7 @@ public final class FlowMonitor {
     private volatile long slowedMs;
     private int recentlySlowedMs;
     private int periodMs;
+    private int silentMs;
     private int stalledMs;
     private int closedMs;
   }
@@ -81,13 +85,13 @@ public final class FlowMonitor {
     for (Flow flow : FLOWS) {
       try {
         check(flow);
-      } catch (RuntimeException error) {
+      } catch (IOException | RuntimeException error) {
         LOG.warn("Cannot check the connection of {}", ClientLog.format(flow.client), error);
       }
     }
   }
 
-  private static void check(Flow flow) {
+  private static void check(Flow flow) throws IOException {
     Notes notes = flow.notes;
     if (flow.isClosed()) {
       notes.closedMs += STEP_MS;
@@ -97,6 +101,7 @@ public final class FlowMonitor {
       return;
     }
     if (flow.isHoldingRequests()) touch(flow.transport);
+    checkSilence(flow);
     checkDelay(flow);
     checkProgress(flow);
   }
@@ -108,6 +113,18 @@ public final class FlowMonitor {
     // A throttled connection may have named a session that is not its own.
     if (server == null || !server.isRunning() || sessionId == 0 || transport.isThrottled()) return;
     server.getSessionTracker().touchSession(sessionId, transport.getSessionTimeoutMs());
+  }
+
+  /**
+   * A client that waits for its turn would hear nothing and leave, because its pings are stuck behind its request. It
+   * gets the reply to a ping instead, which clients do not match with their requests.
+   */
+  private static void checkSilence(Flow flow) throws IOException {
+    Notes notes = flow.notes;
+    notes.silentMs = notes.hasSent ? 0 : notes.silentMs + STEP_MS;
+    if (notes.silentMs < flow.transport.getSessionTimeoutMs() / 2 || !flow.account.isWaitingForTurn()) return;
+    notes.silentMs = 0;
+    flow.transport.getConnection().sendResponse(new ReplyHeader(PING_XID, 0, 0), null, "response");
   }
 
   private static void checkDelay(Flow flow) {

@@ -100,9 +100,9 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       await slow.send(CLOSE_SESSION);
     }));
 
-  it('answers the pings of a client that waits for memory, which stalled readers and writers give back', async () => {
+  it('keeps the connection of a client that waits for memory, which stalled readers and writers give back', async () => {
     const crowd = await Promise.all(Array.from({ length: 24 }, () => open(SHORT_SESSION_MS)));
-    const waiting = await open();
+    const waiting = await open(SHORT_SESSION_MS);
     await besidePoliteClient(async () => {
       for (const [index, stalled] of crowd.entries()) {
         const { socket } = stalled.connection;
@@ -112,9 +112,11 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
         else socket.write(Buffer.concat([int(400_000), int(1), int(5)]), () => socket.cork());
       }
       await sleep(1_000);
-      const read = waiting.send(largeRead).then(({ error }) => [error, waiting.answeredPings]);
-      waiting.ping();
-      expect(await read).toEqual([0, 1]);
+      const { pingsBefore } = await waiting.send(request.exists('/'));
+      // Its pings are stuck behind this write, and a Java client would leave after two thirds of its session timeout.
+      const reply = await waiting.send(request.setData('/written', 'x'.repeat(1_000_000)));
+      expect(reply.error).toBe(0);
+      expect(reply.pingsBefore).toBeGreaterThan(pingsBefore);
       await expect.poll(() => readWarnings()).toMatch(/it has not sent the rest of a request/);
     });
     for (const stalled of crowd) stalled.close();

@@ -128,7 +128,10 @@ describe.runIf(hasExtension)('a server', () => {
   });
 
   it("refuses an algorithm that the JDK's own java.security disables", async () => {
-    const javaHome = copyJavaHome(pki, 'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, TLS_AES_128_GCM_SHA256');
+    const javaHome = copyJavaHome(
+      pki,
+      'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, TLS_AES_128_GCM_SHA256',
+    );
     const { address } = await start({ flags: `-Djava.home=${javaHome}` });
     expect(await identify(address, { ...client, ciphers: 'TLS_AES_128_GCM_SHA256' })).toBe('rejected');
     expect(await identify(address, client)).toBe('CN=client');

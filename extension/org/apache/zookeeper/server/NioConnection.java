@@ -65,8 +65,13 @@ final class NioConnection extends NIOServerCnxn implements Transport {
   }
 
   @Override
+  public boolean isSelectable() {
+    return !isGreeting && super.isSelectable();
+  }
+
+  @Override
   public int getInterestOps() {
-    if (isGreeting || !isSelectable()) return 0;
+    if (!isSelectable()) return 0;
     boolean reads = flow.wantsBytes() && !isThrottled();
     return (reads ? SelectionKey.OP_READ : 0) | (replies.isEmpty() ? 0 : SelectionKey.OP_WRITE);
   }
