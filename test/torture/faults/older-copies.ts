@@ -3,6 +3,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Status } from '../../../src/quorum/status-schema.ts';
 import { getLastCommitted } from '../../../src/storage/timeline.ts';
+import { runSystemCommand } from '../machine/command.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
@@ -61,6 +62,7 @@ async function copyVolume(cluster: TestCluster, member: ClusterMember): Promise<
 function putCopyBack(member: ClusterMember): void {
   member.volume.wipe();
   cpSync(getCopyPath(member), member.volume.path, { recursive: true, preserveTimestamps: true });
+  runSystemCommand('sync', '-f', member.volume.path);
   rmSync(getCopyPath(member), { recursive: true });
   member.pod.create();
 }

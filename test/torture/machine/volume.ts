@@ -83,6 +83,8 @@ export class Volume {
     this.wipe();
     changeMount();
     cpSync(copyPath, this.path, options);
+    // The originals were on disk, so a power loss must not empty the copies.
+    runSystemCommand('sync', '-f', this.path);
     rmSync(copyPath, { recursive: true });
   }
 
