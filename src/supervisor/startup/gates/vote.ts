@@ -149,7 +149,7 @@ function awaitConsentToVote(
     return { kind: 'wait', wait: CONSENT_CHECK_WAIT, observed: { ...observation, emptyVote: 'pending' } };
 
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
-  const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
+  const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined && !wasAnnounced;
   // The override is the wrong fix for a new ensemble, so it is offered only after the ordinary consent was refused.
   const remedy =
     decision.kind === 'refuse' && !isRoutine
