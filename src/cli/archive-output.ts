@@ -28,7 +28,13 @@ export async function openArchiveOutput(path: string): Promise<ArchiveOutput> {
   // same file.
   const writePath = isRegularFile ? `${targetPath}.${process.pid}.partial` : targetPath;
   const file = await open(writePath, 'w', 0o600).catch(throwWriteFailure);
-  assertNotTerminal(file.fd, path);
+  try {
+    assertNotTerminal(file.fd, path);
+  } catch (error) {
+    // Node.js exits with an error of its own if it collects an open FileHandle.
+    await file.close();
+    throw error;
+  }
   const commit = async () => {
     if (isRegularFile) await file.sync();
     await file.close();
