@@ -104,7 +104,7 @@ function formatCommitLog({ commitLog: { bytes, projectedBytes }, transactions }:
   return [
     '',
     ...formatParagraph(
-      `Recent writes are large: ${formatSize(bytes)} in the last ${count}. Without the Java extension, as on a single server, ZooKeeper caches the last ${MIN_COMMIT_LOG_COUNT}, so allow ${formatSize(HEAP_TO_COMMIT_LOG_RATIO * projectedBytes)} of heap in addition to the data.`,
+      `Recent writes are large: ${formatSize(bytes)} in the last ${count}. Without the Java extension, ZooKeeper caches the last ${MIN_COMMIT_LOG_COUNT}, so allow ${formatSize(HEAP_TO_COMMIT_LOG_RATIO * projectedBytes)} of heap in addition to the data.`,
     ),
   ];
 }

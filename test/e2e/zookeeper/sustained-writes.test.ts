@@ -72,8 +72,8 @@ describe('a large znode that is rewritten often', () => {
     }
   });
 
-  it('is named when it exhausts the heap of a single server, and the advised heap suffices', async () => {
-    const { members } = await start(1, { ZK_HEAP_SIZE: '64m' });
+  it('is named when it exhausts the heap of a server without the extension, and the advised heap suffices', async () => {
+    const { members } = await start(1, { ZK_HEAP_SIZE: '64m', ZK_EXTENSION: 'false' });
     const [member] = members;
     expect(await rewrite(member, 600, 150_000)).toBeLessThan(600);
     await member.waitForExit();
