@@ -5,6 +5,7 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  renameSync,
   rmSync,
   statfsSync,
   statSync,
@@ -123,6 +124,11 @@ export class Volume {
   /** Runs fsck and remounts the volume, as another node would. The volume must not be in use. */
   repair(): void {
     runSystemCommand('umount', this.path);
+    // Another process's mount namespace can keep the failed file system alive, and mount would then reuse it.
+    if (runSystemCommand('losetup', '--associated', this.#imagePath) !== '') {
+      runSystemCommand('cp', '--sparse=always', this.#imagePath, `${this.#imagePath}.new`);
+      renameSync(`${this.#imagePath}.new`, this.#imagePath);
+    }
     // fsck.ext4 exits with code 1 when it has corrected errors.
     tryRunSystemCommand('fsck.ext4', '-p', this.#imagePath);
     this.#mount();
