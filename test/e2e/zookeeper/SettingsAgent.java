@@ -1,5 +1,8 @@
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.security.ProtectionDomain;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,13 +16,33 @@ public final class SettingsAgent extends Properties {
   private static final long serialVersionUID = 1;
   private static final Set<String> PRINTED = ConcurrentHashMap.newKeySet();
 
-  public static void premain(String unused) {
-    Properties properties = new SettingsAgent();
-    properties.putAll(System.getProperties());
-    System.setProperties(properties);
+  private final Properties replaced = System.getProperties();
+
+  public static void premain(String unused, Instrumentation instrumentation) {
+    install();
+    // The extension replaces the system properties too (FactorySelection), before ZooKeeper's classes are loaded.
+    instrumentation.addTransformer(new ClassFileTransformer() {
+      @Override
+      public byte[] transform(ClassLoader loader, String name, Class<?> type, ProtectionDomain domain, byte[] bytes) {
+        if (!(System.getProperties() instanceof SettingsAgent)) install();
+        return null;
+      }
+    });
     Thread thread = new Thread(SettingsAgent::printFieldsOnceServing);
     thread.setDaemon(true);
     thread.start();
+  }
+
+  private static void install() {
+    Properties properties = new SettingsAgent();
+    properties.putAll(System.getProperties());
+    System.setProperties(properties);
+  }
+
+  @Override
+  public synchronized Object setProperty(String name, String value) {
+    replaced.setProperty(name, value);
+    return super.setProperty(name, replaced.getProperty(name));
   }
 
   @Override

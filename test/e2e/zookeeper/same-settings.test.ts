@@ -81,6 +81,8 @@ const DELIBERATE_DIFFERENCES = [
   'db.autocreate',
   // Our logging configuration reads it, and zkServer.sh has none here.
   'console.threshold',
+  // The extension's connection factories have fields of their own, and look for the files of newer versions too.
+  /^Extended\w+Factory#|^ssl\.server\.trustStore\.(location|passwordPath)$/,
   // Not settings, but the state of a run.
   /^QuorumPeer#(start_fle|end_fle|electionTimeTaken|unavailableStartTime|acceptedEpoch|currentEpoch|leaderAddress)$/,
   /^JvmPauseMonitor#(numGc|totalGc)/,
@@ -160,6 +162,13 @@ function createZkServerLaunch(jvmFlags: string, listLines: (id: number) => strin
   };
 }
 
+/** Replaces the extension's subclass with what it stands in for. The NIO factory is the default, so nobody names it. */
+function nameOwnFactory(setting: string): string {
+  return setting
+    .replace('ExtendedNettyFactory', 'NettyServerCnxnFactory')
+    .replace(/=.*ExtendedNioFactory$/, '=null');
+}
+
 /** Runs the members until they serve, and returns what the agent has printed, as `ID NAME=VALUE`. */
 async function observeSettings(members: readonly LocalMember[], launch: Launcher): Promise<string[]> {
   for (const member of members) {
@@ -174,7 +183,7 @@ async function observeSettings(members: readonly LocalMember[], launch: Launcher
   const lines = members.flatMap((member) =>
     [...member.readLog().matchAll(/in effect: ((.*?)=.*)/g)]
       .filter(([, , name = '']) => !DELIBERATE_DIFFERENCES.some((it) => name.match(it)))
-      .map(([, setting]) => `${member.id} ${setting}`),
+      .map(([, setting = '']) => `${member.id} ${nameOwnFactory(setting)}`),
   );
   await stop(...members);
   return lines.toSorted();
