@@ -12,7 +12,8 @@ import { holdMembers, restoreIntoHeldMembers, runCommandOrThrow } from './restor
 const STEP_TIMEOUT_MS = 90_000;
 const POLL_INTERVAL_MS = 200;
 /** The other members use another client port, so that they acknowledge no write of the workload. */
-const OTHER_CLIENT_PORTS = { ZK_CLIENT_PORT: '2183', ZK_SECURE_CLIENT_PORT: '2184' };
+const OTHER_CLIENT_PORT = '2183';
+const OTHER_SECURE_CLIENT_PORT = '2184';
 
 /**
  * Stops the survivor, after the other members have stopped. `startOthers` then lets those form a quorum without its
@@ -29,7 +30,11 @@ export async function loseOtherVolumes(
   await Promise.all(others.map(({ pod }) => pod.delete()));
   await survivor.pod.delete();
   const originalEnvs = others.map(({ extraEnv }) => extraEnv);
-  for (const member of others) member.extraEnv = { ...member.extraEnv, ...OTHER_CLIENT_PORTS };
+  const otherPorts = {
+    ZK_CLIENT_PORT: OTHER_CLIENT_PORT,
+    ...(cluster.environment.certificateDirectory && { ZK_SECURE_CLIENT_PORT: OTHER_SECURE_CLIENT_PORT }),
+  };
+  for (const member of others) member.extraEnv = { ...member.extraEnv, ...otherPorts };
   await startOthers(others);
   for (const member of others) await waitForStatus(member, ({ zookeeper }) => zookeeper?.mode !== undefined);
 
