@@ -29,8 +29,9 @@ final class ExtendedLeader extends Leader {
   @Override
   public Proposal propose(Request request) throws XidRolloverException {
     request.setTxn(TransactionLimit.shortenSessionEnd(request.getTxn()));
+    pacer.waitForRoom();
     Proposal proposal = super.propose(request);
-    pacer.pace(request.zxid, getProposalStats().getLastBufferSize());
+    pacer.record(request.zxid, getProposalStats().getLastBufferSize());
     return proposal;
   }
 

@@ -108,6 +108,10 @@ final class ExtendedPeer extends QuorumPeer {
     return new ExtendedLeader(this, server);
   }
 
+  long getInitLimitMs() {
+    return (long) getTickTime() * getInitLimit();
+  }
+
   long getSyncLimitMs() {
     return (long) getTickTime() * getSyncLimit();
   }

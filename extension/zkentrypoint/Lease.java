@@ -82,11 +82,14 @@ final class Lease {
   /** Called before the sync of a learner, which answers no ping meanwhile, and does not leave early either. */
   void addLearner(long id, LearnerHandler handler) {
     Contact contact = new Contact(id, handler);
-    long initLimitMs = (long) peer.getInitLimit() * peer.getTickTime();
-    contact.answeredMs = now() + initLimitMs - DURATION_MS;
+    contact.answeredMs = now() + peer.getInitLimitMs() - DURATION_MS;
     contacts.put(id, contact);
     renew();
     Ping.listenToLearner(handler, contact);
+  }
+
+  boolean isSyncing(LearnerHandler handler) {
+    return contacts.values().stream().anyMatch(contact -> contact.handler == handler && contact.answeredMs > now());
   }
 
   /** From now on, only the learner's answers count. */

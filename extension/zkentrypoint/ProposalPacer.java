@@ -30,18 +30,24 @@ final class ProposalPacer {
     log = new LogBacklog(leader.server.database);
   }
 
-  /** Called after each proposal, before ZooKeeper passes it to the log. */
-  void pace(long zxid, int bytes) {
+  /**
+   * Call this before a proposal. ZooKeeper passes a transaction to the log only after proposing it, so during a wait in
+   * between, the followers could commit a write that a leader which then stops would apply, but never log.
+   */
+  void waitForRoom() {
     waitForLog();
-    log.add(zxid, (long) LOG_COPIES * bytes);
-    uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
     if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
-    // At this rate, a learner that reads nothing reaches the limit after syncLimit, when ZooKeeper would drop it too.
-    long maxWaitMs = uncheckedBytes * peer.getSyncLimitMs() / (MAX_BYTES - SLOWING_BYTES);
+    // At this rate, a learner that reads nothing reaches the limit when ZooKeeper would drop it too.
+    double share = (double) uncheckedBytes / (MAX_BYTES - SLOWING_BYTES);
     uncheckedBytes = 0;
-    for (long waitedMs = 0; hasSlowLearner() && waitedMs < maxWaitMs; waitedMs += LogBacklog.POLL_INTERVAL_MS) {
+    for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
       LogBacklog.pause();
     }
+  }
+
+  void record(long zxid, int bytes) {
+    log.add(zxid, (long) LOG_COPIES * bytes);
+    uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
   }
 
   /** No write commits during this wait, so a leader whose log hangs gives way if the others can do without it. */
@@ -56,8 +62,9 @@ final class ProposalPacer {
     }
   }
 
-  private boolean hasSlowLearner() {
-    boolean isAnySlow = false;
+  /** Returns the longest timeout in milliseconds that ZooKeeper gives any of the slow learners, or 0 if there is none. */
+  private long checkLearners() {
+    long timeoutMs = 0;
     for (LearnerHandler learner : leader.getLearners()) {
       // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
       if (learner.getQueuedPackets().isEmpty()) continue;
@@ -69,9 +76,10 @@ final class ProposalPacer {
             learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
         learner.shutdown();
       } else if (bytes > SLOWING_BYTES) {
-        isAnySlow = true;
+        boolean isSyncing = leader.server.lease.isSyncing(learner);
+        timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());
       }
     }
-    return isAnySlow;
+    return timeoutMs;
   }
 }
