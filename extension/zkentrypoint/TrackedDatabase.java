@@ -18,6 +18,7 @@ import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.quorum.CommitProcessor;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.slf4j.Logger;
@@ -139,11 +140,15 @@ final class TrackedDatabase extends BoundedDatabase {
     return bytes;
   }
 
-  /** Changes nothing. After either exception, the server leaves its leader. */
+  /** Changes nothing. After each of the exceptions, the server leaves its leader. */
   @Override
   public boolean truncateLog(long zxid) throws IOException {
     if (!Supervisor.allowsTruncation(zxid, peer)) {
       throw new IOException("The leader lacks committed transactions of this server");
+    }
+    // A leader discards nothing of its own epoch, and may be counting on this server's acknowledgement of it.
+    if (ZxidUtils.getEpochFromZxid(getDataTreeLastProcessedZxid()) == peer.getAcceptedEpoch()) {
+      throw new IOException("Leaving the leader until it has committed the transactions that this server has logged");
     }
     truncation.request(zxid);
     throw new IOException("Connecting to the leader again, to get a snapshot instead of truncating the log");
@@ -225,7 +230,7 @@ final class TrackedDatabase extends BoundedDatabase {
   @Override
   public long fastForwardDataBase() throws IOException {
     boolean knowsUnapplied = isInitialized() && waitForCommitThread();
-    if (!knowsUnapplied || logged.hasUnapplied()) waitForSnapshot();
+    if (!knowsUnapplied || logged.hasUnapplied()) SnapshotThread.waitForEnd();
     if (!knowsUnapplied) return super.fastForwardDataBase();
     List<Request> requests;
     synchronized (appendLock) {
@@ -258,22 +263,6 @@ final class TrackedDatabase extends BoundedDatabase {
     Thread thread = commitThread;
     if (thread == null) return true;
     commitThread = null;
-    return waitFor(thread);
-  }
-
-  /**
-   * A snapshot that is being written would get the uncommitted transactions too, although its name says otherwise, so
-   * nothing would set it aside. ZooKeeper keeps no reference to that thread (SyncRequestProcessor.run).
-   */
-  private void waitForSnapshot() {
-    Thread[] threads = new Thread[2 * Thread.activeCount()];
-    int count = Thread.enumerate(threads);
-    for (int index = 0; index < count; index++) {
-      if (threads[index].getName().equals("Snapshot Thread")) waitFor(threads[index]);
-    }
-  }
-
-  private boolean waitFor(Thread thread) {
     try {
       // A pause of this JVM uses up only one of the waits.
       for (int tick = 0; tick < THREAD_WAIT_TICKS; tick++) {

@@ -27,6 +27,10 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
     expect(await run('electionDuringSnapshot')).toBe('snapshot 1, tree 2');
   });
 
+  it('does not wait for a snapshot that cannot begin until the server has shut down', async () => {
+    expect(await run('electionBeforeSnapshot')).toBe('applied true');
+  });
+
   it('applies all of a multi that ZooKeeper 3.9 has logged, which 3.8.0 by itself does not', async () => {
     const isSupported = isAtLeast(getTestZooKeeperVersion(), '3.8.2');
     expect(await run('multiWithCreate2', 'plain')).toBe(isSupported ? '3 3' : '1 1');
@@ -53,6 +57,10 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
       expect(await run(scenario)).toBe(steps);
     },
   );
+
+  it('keeps a transaction that it has acknowledged to the same leader', async () => {
+    expect(await run('truncateInSameEpoch')).toBe('acknowledged committed');
+  });
 
   it('does not hide its zxid from a leader that has begun another epoch', async () => {
     expect(await run('truncateInAnotherEpoch')).toBe('refused false');

@@ -48,6 +48,7 @@ public final class DatabaseScenarios {
   /** Runs whenever a reader advances in the transaction log. */
   private volatile Callable<?> onLogRead = () -> null;
   private long zxid = 1L << 32;
+  private long leaderEpoch = 2;
 
   private DatabaseScenarios(boolean isExtended, File directory) throws Exception {
     this.directory = directory;
@@ -67,7 +68,12 @@ public final class DatabaseScenarios {
         return watched;
       }
     };
-    QuorumPeer peer = new QuorumPeer();
+    QuorumPeer peer = new QuorumPeer() {
+      @Override
+      public long getAcceptedEpoch() {
+        return leaderEpoch;
+      }
+    };
     peer.setTickTime(2_000);
     database = isExtended ? new TrackedDatabase(files, peer) : new ZKDatabase(files);
     database.loadDataBase();
@@ -128,18 +134,36 @@ public final class DatabaseScenarios {
     return steps + " cached " + database.getCommittedLog().size();
   }
 
-  /** A server leaves its quorum with an uncommitted transaction, while a snapshot has yet to reach that znode. */
+  /** A server leaves its quorum with an uncommitted transaction, while a slow snapshot has yet to reach that znode. */
   String electionDuringSnapshot() throws Exception {
     apply(create("/a", 1));
     database.append(setData("/a", 2));
     database.commit();
     FutureTask<Integer> snapshot = new FutureTask<>(() -> {
-      Thread.sleep(1_000);
+      Thread.sleep(12_000);
       return database.getData("/a", new Stat(), null).length;
     });
     new Thread(snapshot, "Snapshot Thread").start();
     database.fastForwardDataBase();
     return "snapshot " + snapshot.get() + ", tree " + database.getData("/a", new Stat(), null).length;
+  }
+
+  /** In 3.9.0 to 3.9.3, a snapshot begins by taking the monitor of the server, which the thread that shuts it down holds. */
+  String electionBeforeSnapshot() throws Exception {
+    database.append(create("/a", 1));
+    Object server = new Object();
+    FutureTask<Long> election = new FutureTask<>(() -> {
+      synchronized (server) {
+        new Thread(() -> {
+          synchronized (server) {
+            server.notifyAll();
+          }
+        }, "Snapshot Thread").start();
+        return database.fastForwardDataBase();
+      }
+    });
+    new Thread(election).start();
+    return "applied " + (election.get(HANG_SECONDS, TimeUnit.SECONDS) == zxid);
   }
 
   /** A reader of the log throws an unchecked exception, as ZooKeeper's parsers do for some corrupt records. */
@@ -308,6 +332,21 @@ public final class DatabaseScenarios {
       truncation.recordDisconnect();
       return "refused " + truncation.needsSnapshot();
     }
+  }
+
+  /** The learner has acknowledged a transaction and reconnected, and its leader has not committed that yet. */
+  String truncateInSameEpoch() throws Exception {
+    leaderEpoch = 1;
+    long committed = apply(create("/committed", 0));
+    apply(create("/acknowledged", 0));
+    Truncation truncation = ((TrackedDatabase) database).truncation;
+    try {
+      database.truncateLog(committed);
+    } catch (IOException expected) {
+      truncation.recordDisconnect();
+    }
+    truncation.cutLog();
+    return loadVolume();
   }
 
   /** The supervisor has died, and a write to it has failed. The JVM must end before this returns. */
