@@ -1,8 +1,10 @@
 import { connect } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
+import { cutPower } from '../../support/local-ensemble/member-actions.ts';
 import { countFailures, PipeliningClient } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
-import { createEntrypointLaunch, startMembers } from '../../support/real-members.ts';
+import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 import { hasExtension } from '../../support/tls-server.ts';
 
 async function startMember(cores: number, env: Readonly<Record<string, string>>) {
@@ -43,3 +45,21 @@ describe.runIf(hasExtension)('the worker threads', () => {
     expect(countFailures(await client.sendMany(100, request.exists('/')))).toBe(0);
   });
 });
+
+it.runIf(hasExtension)(
+  'a member without a quorum turns clients away without logging a stack trace for each',
+  async () => {
+    const ensemble = await startMembers({ size: 2, launch: createEntrypointLaunch() });
+    onTestFinished(() => ensemble.close());
+    const [member, other] = ensemble.members;
+    const { host, port } = member;
+    await cutPower(other);
+    const ask = () =>
+      sendFourLetterCommand({ host, port, command: 'srvr', timeoutMs: 10_000, maxBytes: 1_000 });
+    await expect.poll(async () => JSON.stringify(await ask())).toMatch(/not currently serving/);
+    await expect(PipeliningClient.open({ host, port })).rejects.toThrow();
+    other.start();
+    await waitForServingMembers(member);
+    expect(member.readLog()).not.toMatch(/ZooKeeperServer not running/);
+  },
+);

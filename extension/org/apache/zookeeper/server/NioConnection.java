@@ -84,14 +84,29 @@ final class NioConnection extends NIOServerCnxn implements Transport {
   void doIO(SelectionKey selected) {
     if (isGreeting) return;
     if (sessionTimeoutMs == 0) {
-      isGreeting = true;
-      factory.greeter.execute(this::greet);
+      closeOnError(this::receiveFirstMessage);
       return;
     }
     closeOnError(() -> {
       if (selected.isWritable()) send();
       if (selected.isReadable()) read();
     });
+  }
+
+  private void receiveFirstMessage() throws IOException {
+    if (!isZKServerRunning() && asksForSession()) {
+      // ZooKeeper would log a stack trace for each client, which takes CPU time away from the election.
+      close(DisconnectReason.SERVER_SHUTDOWN);
+      return;
+    }
+    isGreeting = true;
+    factory.greeter.execute(this::greet);
+  }
+
+  /** Reads the length of the first message into ZooKeeper's buffer. No four-letter command begins with a zero. */
+  private boolean asksForSession() throws IOException {
+    socket.read(incomingBuffer);
+    return incomingBuffer.position() > 0 && incomingBuffer.get(0) == 0;
   }
 
   private void greet() {
