@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { reservePortBlock } from '../support/local-ensemble/ports.ts';
 import type { BenchFlags } from './flags.ts';
 import type { Setup } from './measure.ts';
-import { compareConnectionCosts, compareRequestCosts } from './reconnect-costs.ts';
+import { compareConnectionCosts } from './reconnect-costs.ts';
 import { alternate, listContenders } from './reconnect-servers.ts';
 import { type Outcome, type RoundResult, runRound } from './reconnect-sessions.ts';
 import { compareSamples, type Row, ratioAtMost, type Target, valueAtMost } from './report.ts';
@@ -15,19 +15,12 @@ const EVENTS = { restart: 'rolling restart', kill: 'kill of the leader' } as con
 
 export async function measureReconnections(setup: Setup, flags: BenchFlags): Promise<Row[]> {
   const directory = mkdtempSync(join(tmpdir(), 'zk-bench-'));
-  const { ports, release } = await reservePortBlock(2);
+  const { ports, release } = await reservePortBlock(1);
   try {
     const tls = createTlsSetup(directory, ports[0] as number, 'ec');
     const { ours, plaintext, plain } = listContenders(setup, tls, flags.variables);
     const rounds = flags.rounds ?? setup.scaleRounds(3);
-    const earlierTls = createTlsSetup(mkdtempSync(join(directory, 'earlier-')), ports[1] as number, 'ec');
-    const { variables } = flags;
-    // Requests differ by only a few percent, so they need more rounds.
-    const requestRounds = flags.rounds ?? setup.scaleRounds(7);
-    const costRows = [
-      ...(await compareConnectionCosts(setup, tls, { rounds, variables })),
-      ...(await compareRequestCosts(setup, [tls, earlierTls], { rounds: requestRounds, variables })),
-    ];
+    const costRows = await compareConnectionCosts(setup, tls, { rounds, variables: flags.variables });
     const thousand = await alternate(rounds, [ours, plaintext], (each) => runRound(each, 1_000));
     // One round of zkServer.sh is enough to see whether it collapses, which may also end the round.
     const plainRound = await runRound(plain, 1_000).catch((error: Error) => error);
