@@ -56,11 +56,9 @@ describe.runIf(hasExtension)('a single server', () => {
         openTcp(server.address, getClientAddress(index), starts[index % 3]),
       ),
     );
-    const closings = sockets.map(
-      (socket) => new Promise((resolve) => socket.resume().once('close', resolve)),
-    );
+    for (const socket of sockets) socket.resume();
     expect(await identify(server.address, client)).toBe('CN=client');
-    await Promise.all(closings);
+    await expect.poll(() => sockets.filter(({ closed }) => !closed).length).toBe(0);
     expect(await readCounter(server.member, 'tls_handshake_rejected')).toBe(0);
   });
 });
