@@ -26,6 +26,12 @@ the annotation {{ . }} does not apply to the per-member load balancers, so they 
 {{- end }}
 {{- end }}
 {{- end }}
+{{- $reliesOnRanges := or
+  (and (eq $service.type "LoadBalancer") (include "zk-entrypoint.hasOnlyRanges" (dict "ranges" $service.loadBalancerSourceRanges "restrictions" $restrictions)))
+  (and (eq $memberType "LoadBalancer") (include "zk-entrypoint.hasOnlyRanges" (dict "ranges" $memberRanges "restrictions" $memberRestrictions))) }}
+{{- if and $reliesOnRanges (not $isAuthenticated) }}
+only source ranges protect a load balancer, and some clouds ignore them. Check that other addresses cannot connect, or require authentication. See "Clients outside the cluster" in the chart's README.
+{{- end }}
 {{- if and $service.perMember.internal (ne $memberType "ClusterIP") (not (or $isAuthenticated $memberRestrictions)) }}
 service.perMember.internal does not keep the per-member Services inside the cluster, because service.perMember.enabled gives them the type {{ $memberType }}.
 {{- end }}
@@ -80,6 +86,15 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- /* Returns `true` if a list of source ranges excludes some addresses. */}}
 {{- define "zk-entrypoint.limitsSources" -}}
 {{- if and . (not (regexMatch `/0\b` (join "," .))) }}true{{ end }}
+{{- end }}
+
+{{- /* Returns `true` if a load balancer has source ranges, and is not internal. Arguments: ranges, restrictions. */}}
+{{- define "zk-entrypoint.hasOnlyRanges" -}}
+{{- $isInternal := false }}
+{{- range .restrictions }}
+{{- $isInternal = or $isInternal (not (hasSuffix "-ranges" .)) }}
+{{- end }}
+{{- if and (or .restrictions (include "zk-entrypoint.limitsSources" .ranges)) (not $isInternal) }}true{{ end }}
 {{- end }}
 
 {{- /* The keys of the annotations that make a load balancer internal or limit its sources, as a JSON list. */}}

@@ -86,6 +86,15 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
 
   it.each<[Values, string]>([
     [BALANCER, 'neither source ranges nor authentication'],
+    [{ ...BALANCER, ...RANGES }, 'some clouds ignore'],
+    [{ ...PER_MEMBER, ...RANGES }, 'some clouds ignore'],
+    [
+      {
+        ...BALANCER,
+        'service.annotations': { 'service.beta.kubernetes.io/load-balancer-source-ranges': '10.0.0.0/8' },
+      },
+      'some clouds ignore',
+    ],
     [{ ...BALANCER, 'service.loadBalancerSourceRanges': ['0.0.0.0/0'] }, 'neither source ranges'],
     [
       { ...BALANCER, ...PER_MEMBER, 'service.annotations': GOOGLE },
@@ -108,7 +117,8 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
 
   it.each<Values>([
     {},
-    { ...BALANCER, ...PER_MEMBER, ...RANGES },
+    { ...BALANCER, ...PER_MEMBER, ...RANGES, ...SASL },
+    { ...BALANCER, ...RANGES, 'service.annotations': GOOGLE },
     { ...BALANCER, ...PER_MEMBER, 'service.annotations': GOOGLE, 'service.perMember.annotations': GOOGLE },
     { ...BALANCER, ...MUTUAL_TLS, 'service.disableBaseClientPort': true },
     { ...BALANCER, ...SASL, allowAnonymousLogin: false },
