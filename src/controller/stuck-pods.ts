@@ -1,19 +1,19 @@
-import { findMountFailures, findWarning } from '../operations/cluster/events.ts';
+import { findMountFailures } from '../operations/cluster/events.ts';
 import { isOutdated } from '../operations/cluster/outdated-pods.ts';
 import { diagnosePod, findFailedNodes } from '../operations/cluster/pod-report.ts';
+import { explainMissingPod } from '../operations/cluster/rejected-pods.ts';
 import {
   findCondition,
   getName,
   isReady,
   isTerminating,
-  listPodNames,
   type Pod,
   type Resources,
   wasNeverReady,
 } from '../operations/cluster/resources.ts';
 import { findEnsemble } from '../operations/cluster/select-ensemble.ts';
 import { formatCommand, ignoreFailure, type Session } from '../operations/session.ts';
-import { loadRelease, type Release } from '../operations/upgrade-status/release.ts';
+import { loadRelease } from '../operations/upgrade-status/release.ts';
 import { CANNOT_START, PATIENCE_MS } from '../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
@@ -31,16 +31,6 @@ function cannotStart({ status }: Pod): boolean {
       CANNOT_START.test(waiting?.reason ?? '') ||
       (restartCount >= MIN_RESTARTS && (waiting !== undefined || Boolean(terminated?.exitCode))),
   );
-}
-
-/** Returns why a StatefulSet cannot create one of its pods, such as a full quota. */
-async function explainMissingPod(session: Session, { ensemble, sets }: Release): Promise<string | undefined> {
-  for (const set of sets) {
-    const missing = listPodNames(set).find((name) => !ensemble.pods.some((pod) => getName(pod) === name));
-    const warning = missing && (await findWarning(session, getName(set)));
-    if (warning?.includes(`${missing} `)) return warning;
-  }
-  return undefined;
 }
 
 /**
@@ -82,9 +72,11 @@ export function createStuckPodDetector(session: Session, name: string): () => Pr
     const checkedMs = session.now();
     const release = await loadRelease(session, name).catch(ignoreFailure);
     if (release === undefined) return undefined;
-    const missingPodCause = await explainMissingPod(session, release);
-    missingSinceMs = missingPodCause === undefined ? undefined : (missingSinceMs ?? checkedMs);
-    if (missingPodCause !== undefined && checkedMs - (missingSinceMs ?? checkedMs) >= PATIENCE_MS)
+    const missingPodCause = (await explainMissingPod(session, release.sets, release.ensemble.pods)).join(
+      '\n',
+    );
+    missingSinceMs = missingPodCause === '' ? undefined : (missingSinceMs ?? checkedMs);
+    if (missingPodCause !== '' && checkedMs - (missingSinceMs ?? checkedMs) >= PATIENCE_MS)
       return new CliError(ExitCode.noAnswer, missingPodCause);
     const { pods } = release.ensemble;
     const failedNodes = await findFailedNodes(session, pods);

@@ -1,6 +1,8 @@
 /** Only the backup job's pod can reach the stored archives, so the plugin starts an idle copy of it. */
 
+import { findWarning } from '../operations/cluster/events.ts';
 import { diagnosePod, formatPodReport } from '../operations/cluster/pod-report.ts';
+import { explainRejection, isPermanentRejection } from '../operations/cluster/rejected-pods.ts';
 import { getName, isReady, type JobTemplate } from '../operations/cluster/resources.ts';
 import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from '../operations/session.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
@@ -21,6 +23,8 @@ export interface BackupJob {
   readonly members: readonly string[];
   /** The Job ends after this time, even if the plugin has been killed. */
   readonly lifetimeMs: number;
+  /** The chart value from which the pod has its requests and limits. */
+  readonly resourcesValue?: string;
 }
 
 /** Finds the CronJob that backs up one of the pods. If there are no pods, any backup CronJob matches. */
@@ -49,16 +53,23 @@ export async function findBackupJob(
       ExitCode.wrongFlags,
       `there are several backup CronJobs; choose one with --cronjob: ${matches.map(({ name }) => name).join(' ')}`,
     );
-  return { ...match, description: `cronjob/${match.name}`, lifetimeMs: LIFETIME_MS };
+  return {
+    ...match,
+    description: `cronjob/${match.name}`,
+    lifetimeMs: LIFETIME_MS,
+    resourcesValue: 'backup.resources',
+  };
 }
 
 /** Describes a pod that only mounts a backup PVC, for an ensemble that has been uninstalled. */
 export function createClaimReader(claimName: string, image: string): BackupJob {
+  // Equal requests and limits meet every maxLimitRequestRatio.
+  const size = { cpu: '100m', memory: '128Mi' };
   const container = {
     name: CONTAINER,
     image,
     volumeMounts: [{ name: 'backups', mountPath: '/backups' }],
-    resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '256Mi' } },
+    resources: { requests: size, limits: size },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
   const spec = {
@@ -80,7 +91,7 @@ type RunInJob = (
 /** Starts the pod, calls `action`, and deletes the pod again. */
 export async function withBackupPod<T>(
   session: Session,
-  { template, description, lifetimeMs }: BackupJob,
+  { template, description, lifetimeMs, resourcesValue }: BackupJob,
   action: (run: RunInJob) => Promise<T>,
 ): Promise<T> {
   const { cluster, log } = session;
@@ -88,7 +99,7 @@ export async function withBackupPod<T>(
   log(`Starting a pod for ${description}`);
   try {
     await cluster.create(createIdleJob(name, template, Math.ceil(lifetimeMs / 1_000)));
-    const pod = await waitForPod(session, name);
+    const pod = await waitForPod(session, name, resourcesValue);
     return await action((command, options) =>
       cluster.exec(pod, command, {
         container: CONTAINER,
@@ -132,7 +143,11 @@ function createIdleJob(name: string, { metadata, spec }: JobTemplate, lifetimeSe
   };
 }
 
-async function waitForPod(session: Session, job: string): Promise<string> {
+async function waitForPod(
+  session: Session,
+  job: string,
+  resourcesValue: string | undefined,
+): Promise<string> {
   const startMs = session.now();
   let lastReport = '';
   for (;;) {
@@ -140,7 +155,12 @@ async function waitForPod(session: Session, job: string): Promise<string> {
     const pod = pods.find(isReady);
     if (pod !== undefined) return getName(pod);
     const diagnoses = pods.map((candidate) => diagnosePod(session, candidate));
-    const report = formatPodReport(diagnoses.filter(({ cause }) => cause));
+    const rejection = pods.length === 0 ? await findWarning(session, job) : undefined;
+    // Each attempt has another name for the pod.
+    const report = rejection
+      ? `the Job ${job} cannot create its pod: ${explainRejection(rejection.replace(/pods "[^"]+" is forbidden: /, ''), resourcesValue).join('\n')}`
+      : formatPodReport(diagnoses.filter(({ cause }) => cause));
+    if (rejection && isPermanentRejection(rejection)) throw new CliError(ExitCode.noAnswer, report);
     if (report !== lastReport && report !== '') session.log(report);
     lastReport = report;
     const waitedMs = session.now() - startMs;

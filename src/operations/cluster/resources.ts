@@ -80,7 +80,10 @@ const podSpec = v.nullish(
         readinessProbe: probe,
         imagePullPolicy: v.optional(v.string()),
         securityContext: v.optional(v.unknown()),
-        resources: v.nullish(v.object({ limits: v.optional(v.unknown()) }), {}),
+        resources: v.nullish(
+          v.object({ requests: v.optional(v.unknown()), limits: v.optional(v.unknown()) }),
+          {},
+        ),
         envFrom: v.optional(v.unknown()),
         env: list(v.looseObject({ name: text })),
         volumeMounts: list(v.looseObject({ name: text, mountPath: text })),

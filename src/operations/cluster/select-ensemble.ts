@@ -2,8 +2,9 @@
 
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { sortByPreference } from '../../util/sort.ts';
-import { ForbiddenError, formatCommand, ignoreFailure, type Session } from '../session.ts';
+import { addOutcome, ForbiddenError, formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { findServerContainer, hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
+import { explainMissingPod } from './rejected-pods.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 
 /** The StatefulSets that share a headless Service. */
@@ -180,7 +181,25 @@ export async function loadEnsemble(
   options: Pick<Selection, 'isChange' | 'allowsMissingPod'>,
 ) {
   const { isComplete, ...workloads } = await listWorkloads(session, name);
-  return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete, workloads };
+  try {
+    return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete, workloads };
+  } catch (error) {
+    const ensemble = findEnsemble(name, workloads.pods, workloads.statefulSets);
+    if (ensemble?.pods.length !== 0) throw error;
+    const lines = await describeMissingMember(session, ensemble, workloads.statefulSets);
+    throw lines.length === 0 ? error : addOutcome(error, lines.join('\n'));
+  }
+}
+
+/** Returns the lines that say why a member's pod cannot be created, if any. */
+export async function describeMissingMember(
+  session: Session,
+  { service, pods }: Ensemble,
+  statefulSets: readonly StatefulSet[],
+): Promise<string[]> {
+  const sets = statefulSets.filter((set) => (set.spec.serviceName || getName(set)) === service);
+  const lines = await explainMissingPod(session, sets, pods);
+  return lines.length === 0 ? [] : ["A member's pod cannot be created:", ...lines.map((line) => `  ${line}`)];
 }
 
 function findContainerState({ container }: Session, pod: Pod) {

@@ -2,6 +2,7 @@
 import { escapeControlChars } from '../../util/escape.ts';
 import { listEvents } from '../cluster/events.ts';
 import { isControllerPod, isOutdated, UPGRADE_LABEL } from '../cluster/outdated-pods.ts';
+import { adviseOnLimitRange, LIMIT_RANGE } from '../cluster/rejected-pods.ts';
 import {
   type Deployment,
   findCondition,
@@ -87,6 +88,7 @@ export function adviseOn(session: Session, step: Step | Deployment, cause: strin
   const isChart = 'app.kubernetes.io/component' in step.metadata.labels;
   if (/\bpull|\bimage name/i.test(cause))
     return `Correct ${isChart ? 'image.tag, image.repository or image.pullSecrets' : 'the image or the imagePullSecrets in your overlay'}, and upgrade again.`;
+  if (LIMIT_RANGE.test(cause)) return adviseOnLimitRange('managedUpgrades.resources');
   if (/\bquota\b/.test(cause)) return 'Make room for this pod in the ResourceQuota, and upgrade again.';
   if (isChart && /(secret|configmap) "[^"]+" not found/.test(cause))
     return 'Create it first. If this upgrade creates it, set managedUpgrades.check and upgradeCheck.enabled to false.';

@@ -1,6 +1,7 @@
 /** Runs `zk-entrypoint inspect` in a member, or in a temporary pod if the member's container keeps exiting. */
 
 import { findServerContainer } from '../../operations/cluster/recognize.ts';
+import { LIMIT_RANGE } from '../../operations/cluster/rejected-pods.ts';
 import { getName, getOwner, type Pod } from '../../operations/cluster/resources.ts';
 import { isRunning, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
 import { SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
@@ -55,23 +56,32 @@ export async function inspect(
     if (!needsOwnPod) return print(result);
   }
   let hasStarted = false;
-  return withBackupPod(session, createVolumeReader(session, pod), async (run) => {
-    hasStarted = true;
-    return print(await run(command, { timeoutMs: SCAN_TIMEOUT_MS }));
-  }).catch((error) => {
-    if (hasStarted || error instanceof InterruptedError) throw error;
-    throw addOutcome(
-      error,
-      `Alternatively, put ${getName(pod)} on hold as docs/operations.md describes, and try again.`,
-    );
-  });
+  const read = (requests?: object) =>
+    withBackupPod(session, createVolumeReader(session, pod, requests), async (run) => {
+      hasStarted = true;
+      return print(await run(command, { timeoutMs: SCAN_TIMEOUT_MS }));
+    });
+  // Small requests fit on a full node, but a LimitRange may admit only the member's own.
+  return read({ cpu: '10m', memory: '128Mi' })
+    .catch((error) => {
+      if (hasStarted || !LIMIT_RANGE.test(error.message)) throw error;
+      session.log(`A LimitRange has rejected that pod, so the next one requests as much as ${getName(pod)}.`);
+      return read();
+    })
+    .catch((error) => {
+      if (hasStarted || error instanceof InterruptedError) throw error;
+      throw addOutcome(
+        error,
+        `Alternatively, put ${getName(pod)} on hold as docs/operations.md describes, and try again.`,
+      );
+    });
 }
 
 /**
  * Describes a pod with the settings and volumes of a member. It runs on the same node, where it can share a
  * ReadWriteOnce volume. It has none of the member's labels, so that no Service or disruption budget selects it.
  */
-function createVolumeReader(session: Session, pod: Pod): BackupJob {
+function createVolumeReader(session: Session, pod: Pod, requests: object | undefined): BackupJob {
   const { nodeName, volumes, securityContext, tolerations, imagePullSecrets } = pod.spec;
   const member = findServerContainer(pod, session.container);
   if (member === undefined || !volumes.some((volume) => volume.persistentVolumeClaim))
@@ -88,7 +98,7 @@ function createVolumeReader(session: Session, pod: Pod): BackupJob {
     env: member.env.filter((variable) => !JSON.stringify(variable).includes('"resourceFieldRef"')),
     envFrom: member.envFrom,
     securityContext: member.securityContext,
-    resources: { requests: { cpu: '10m', memory: '128Mi' }, limits: member.resources.limits },
+    resources: { requests: requests ?? member.resources.requests, limits: member.resources.limits },
     volumeMounts: mounts.map((mount) => ({ ...mount, readOnly: true })),
   };
   const spec = {

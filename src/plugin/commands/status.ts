@@ -9,8 +9,14 @@ import {
   formatPodReport,
   type PodDiagnosis,
 } from '../../operations/cluster/pod-report.ts';
+import { describeRejectedBackup } from '../../operations/cluster/rejected-pods.ts';
 import { getName } from '../../operations/cluster/resources.ts';
-import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import {
+  describeMissingMember,
+  type Ensemble,
+  listRunningPods,
+  loadEnsemble,
+} from '../../operations/cluster/select-ensemble.ts';
 import {
   type ExecResult,
   formatCommand,
@@ -132,9 +138,11 @@ async function printStatus(
     );
   const describePods = async () =>
     formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
+      ...(await describeMissingMember(session, ensemble, ensemble.workloads.statefulSets)),
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),
       ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
       ...(await describeController(session, ensemble.statefulSet, ensemble.workloads)),
+      ...(await describeRejectedBackup(session, ensemble.statefulSet, ensemble.workloads.pods)),
     ]);
   const diagnoses = diagnose();
   // kubectl exec is slow to fail if the node is down.

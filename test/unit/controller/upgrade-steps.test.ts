@@ -120,6 +120,11 @@ it.each<[string, object[], RegExp]>([
   ],
   ['cannot pull its image', [job(), NO_IMAGE], /cannot start the Job job0:.*zk:typo.*Correct image\.tag/s],
   ['exceeds the quota', [job(), QUOTA], /cannot start .*: team\n {2}Make room/s],
+  [
+    'violates a LimitRange',
+    [job(), { ...QUOTA, message: 'cpu max limit to request ratio per Container is 4' }],
+    /LimitRange.*managedUpgrades\.resources/,
+  ],
   ['fits on no node', [job(), NO_NODE], /Insufficient cpu.*kubectl describe job job0 -n db/s],
   [
     'lacks a Secret',
