@@ -218,7 +218,7 @@ function diagnoseEmptyStart({ members }: EnsembleStatus, nowMs: number): Diagnos
   return {
     cause: `The ensemble started without data at ${history.since}.`,
     next: {
-      text: 'none for a new ensemble; if it has lost its volumes, run',
+      text: 'none for a new ensemble; if it has lost its volumes, first look for retained ones (docs/recovery.md#reuse-retained-volumes), and otherwise run',
       commands: ['kubectl zk restore --from latest --dry-run'],
     },
   };

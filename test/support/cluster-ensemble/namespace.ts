@@ -53,15 +53,25 @@ export class Namespace {
     const config = await namespace.kubectl('config', 'view', '--flatten', `--kubeconfig=${kubeconfig}`);
     namespace.writeFile('kubeconfig', config, 0o600);
     await namespace.kubectl('config', 'set-context', '--current', `--namespace=${name}`);
-    const labels = { 'pod-security.kubernetes.io/enforce': podSecurity };
-    await namespace.apply(
-      { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } },
+    await namespace.#createInCluster({ 'pod-security.kubernetes.io/enforce': podSecurity });
+    return namespace;
+  }
+
+  /** Deletes the namespace with everything in it, and creates it again under the same name. */
+  async recreate(): Promise<void> {
+    const { metadata } = await this.get<{ metadata: { labels: object } }>('namespace', this.name);
+    await this.kubectl('delete', 'namespace', this.name);
+    await this.#createInCluster(metadata.labels);
+  }
+
+  async #createInCluster(labels: object): Promise<void> {
+    await this.apply(
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: this.name, labels } },
       ...grantRole(PLUGIN_USER, PLUGIN_RULES),
     );
     // The API server rejects pods until the controller manager has created the namespace's default
     // ServiceAccount.
-    await eventually(() => namespace.kubectl('get', 'serviceaccount', 'default'), 200);
-    return namespace;
+    await eventually(() => this.kubectl('get', 'serviceaccount', 'default'), 200);
   }
 
   private constructor(prefix: string) {

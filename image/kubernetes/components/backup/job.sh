@@ -286,8 +286,9 @@ ask_to_store() { # STEP FLAG...
   [ -n "$(answer refuse)" ] || return 0
   namespace=$(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace 2>/dev/null) || true
   refusal="$(answer refuse). The job has stored and deleted no archive in $location.
-If the ensemble has lost its data, restore a backup. If its present data is what you want, confirm that with the
-following command. The next run then stores the data, and keeps the existing archives for good.
+If the ensemble has lost its data, reuse its old volumes if they were retained, or restore a backup (docs/recovery.md).
+If its present data is what you want, confirm that with the following command.
+The next run then stores the data, and keeps the existing archives for good.
   kubectl exec ${namespace:+--namespace=$namespace }--container=zookeeper $pod -- zk-entrypoint backup --confirm $(answer token)"
   if [ -n "$(answer retry)" ]; then
     echo "skipping $pod, which is behind the newest archive"

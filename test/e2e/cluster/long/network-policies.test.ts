@@ -2,8 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { fetchNewestArchive, runBackupJob } from '../../../support/cluster/backup-job.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
+import { installProduction } from '../../../support/cluster/production.ts';
 import { eventually, IMAGE } from '../../../support/cluster-ensemble/cluster.ts';
 import { Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
@@ -89,6 +91,30 @@ describe.skipIf(!process.env['ZK_ENTRYPOINT_CLUSTER_NETWORK_POLICIES'])(
         await writer.verifyNoWriteLost();
       },
     );
+
+    it("the guide's application fails while egress is denied, and connects with the guide's rule", async () => {
+      const namespace = await useNamespace('egress');
+      await namespace.apply({
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'NetworkPolicy',
+        metadata: { name: 'deny-all' },
+        spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'] },
+      });
+      await installProduction(namespace);
+      const [start = '', wait = ''] = readDocumentedCommands(
+        'docs/install.md',
+        'Connect an application',
+      ).split(/^(?=kubectl wait)/m);
+      await namespace.shell(start);
+      const exitCode = await eventually(async () => {
+        const codes = await namespace.kubectl('get', 'pod/app', '--output=jsonpath={..terminated.exitCode}');
+        expect(codes).not.toBe('');
+        return codes[0];
+      });
+      expect(exitCode).toBe('1');
+      await namespace.shell(readDocumentedCommands('docs/install.md', 'Denied egress'));
+      expect(await namespace.shell(wait)).toContain('x509: CN=app');
+    });
 
     it("the switch from Bitnami's chart works with the strictest values", async () => {
       const namespace = await useNamespace('policies-switch', { podSecurity: 'baseline' });

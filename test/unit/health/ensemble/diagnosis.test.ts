@@ -187,6 +187,7 @@ describe('the cause and the next step', () => {
       );
       const lines = await render(responses, { isBackupScheduled });
       expect(lines.at(-1) === '  kubectl zk restore --from latest --dry-run').toBe(isShown);
+      expect(lines.join(' ').includes('recovery.md#reuse-retained-volumes')).toBe(isShown);
     },
   );
 
