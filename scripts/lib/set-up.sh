@@ -51,8 +51,12 @@ install_packages() {
 # node_modules/.bin, which comes first on PATH in all scripts.
 link_node() {
   [ "$(PATH=$repo/node_modules/.bin:$PATH node -p process.features.typescript)" != strip ] || return 0
+  local node
+  node=$(scripts/fetch-node)
+  "$node" --version >/dev/null ||
+    fail 69 'the downloaded Node.js cannot run here: install libatomic (libatomic1 on Debian and Ubuntu), or Node.js 22.18 or newer'
   mkdir -p node_modules/.bin
-  ln -sf "$(scripts/fetch-node)" node_modules/.bin/node
+  ln -sf "$node" node_modules/.bin/node
 }
 
 build_program() {

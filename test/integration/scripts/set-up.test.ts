@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -27,4 +27,19 @@ describe.each(['demo', 'test'])('before it downloads anything, scripts/%s', (scr
     expect(result).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(message) });
     expect(readdirSync(cache)).toEqual([]);
   });
+});
+
+it('says what to install if the downloaded Node.js cannot run', async () => {
+  const cwd = createTempDirectory();
+  mkdirSync(join(cwd, 'scripts'));
+  writeFileSync(join(cwd, 'scripts/fetch-node'), '#!/bin/sh\necho /bin/false', { mode: 0o755 });
+  const library = join(import.meta.dirname, '../../../scripts/lib/set-up.sh');
+  const env = { PATH: createPathWith('node', 'undefined') };
+  const result = await execa('bash', ['-c', '. "$0"; repo=$PWD; link_node', library], {
+    cwd,
+    env,
+    reject: false,
+  });
+  expect(result).toMatchObject({ exitCode: 69, stderr: expect.stringContaining('libatomic1') });
+  expect(readdirSync(cwd)).toEqual(['scripts']);
 });
