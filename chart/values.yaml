@@ -511,7 +511,7 @@ service:
   loadBalancerIP: ""
   # The load balancer implementation of the client Service and the per-member Services.
   loadBalancerClass: ""
-  # The CIDR ranges that may connect to the load balancers, including those of `perMember`.
+  # The CIDR ranges that may connect to the load balancers, including those of `perMember`. Some clouds ignore them.
   # schema: {items: {type: string}}
   loadBalancerSourceRanges: []
   # Whether the load balancers, including those of `perMember`, also get node ports, to which source ranges do not apply.
