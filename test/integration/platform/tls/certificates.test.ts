@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -25,7 +26,9 @@ function validateChain(names: string, anchorNames = 'ca', connects = true): stri
 
 beforeAll(() => {
   issue('ca', { extensions: [CA_EXTENSION] });
-  issue('old-ca');
+  // A certificate of version 1, which OpenSSL 3.2 and later create only on request.
+  const hasFlag = spawnSync('openssl', ['req', '-help']).output.join().includes('-x509v1');
+  issue('old-ca', { extraArgs: hasFlag ? '-x509v1' : '' });
   issue('no-ca', { extensions: ['basicConstraints=CA:FALSE'] });
   issue('rsa-ca', { extensions: [CA_EXTENSION], key: 'rsa:2048' });
   issue('middle', { issuer: 'ca', extensions: [CA_EXTENSION, 'keyUsage=critical,keyCertSign,cRLSign'] });
