@@ -1,9 +1,9 @@
-import type { KeyObject } from 'node:crypto';
+import type { KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFinding, type Finding, hasErrors, type ProblemAndRemedy } from '../../findings/finding.ts';
-import { describeErrno } from '../../platform/errors.ts';
-import { isReadableByAll, readText } from '../../platform/fs/read.ts';
+import { describeErrno, tryOrUndefined } from '../../platform/errors.ts';
+import { isReadableByAll, listDirectory, readText } from '../../platform/fs/read.ts';
 import {
   buildCertificateChain,
   checkKeyPair,
@@ -24,9 +24,9 @@ import { checkValidityPeriod } from '../validation/tls/tls.ts';
 const BUNDLE_FILE_NAME = 'credentialbundle.pem';
 /**
  * The file names under which the CA certificates are looked for. cert-manager and Kubernetes use ca.crt, and the other
- * names are common for trust bundles.
+ * names are common for trust bundles. ca.d is a directory, because a projected volume cannot join several CAs in one file.
  */
-const CA_FILE_NAMES = ['ca.crt', 'trust-bundle.pem', 'ca-bundle.crt'];
+const CA_FILE_NAMES = ['ca.crt', 'trust-bundle.pem', 'ca-bundle.crt', 'ca.d'];
 const MOUNT_SECRET_REMEDY =
   'mount the TLS Secret (tls.crt, tls.key, ca.crt) there, so that the ZooKeeper user can read it';
 
@@ -97,8 +97,9 @@ export function convertTlsDirectory({
       }),
     );
   const certificates = readAndParse(certificatePath, parsePemCertificates) ?? [];
-  const caCertificates =
-    caFilePath === undefined ? [] : (readAndParse(caFilePath, parsePemCertificates) ?? []);
+  const caCertificates = listCaFiles(caFilePath).flatMap(
+    (path) => readAndParse(path, parsePemCertificates) ?? [],
+  );
   if (caFilePath === undefined && requiresCa)
     reportProblem(directory, {
       problem: `the directory contains no CA file (${CA_FILE_NAMES.join(', ')})`,
@@ -118,10 +119,6 @@ export function convertTlsDirectory({
   const isVerifiableByClients =
     !isClientCertificate &&
     (issuers.length > 0 || caCertificates.some(({ raw }) => raw.equals(leafCertificate.raw)));
-  const untrustedIssuerProblem = {
-    problem: `the certificate was issued by ${certificateChain.at(-1)?.issuer?.replaceAll('\n', ', ') || 'an unnamed issuer'}, whose CA certificate is neither in this file nor in ${caFilePath}`,
-    remedy: `append the intermediate CA certificates (CA:TRUE) to the file, up to a CA that is in ${caFilePath}`,
-  };
   const problem =
     toFileProblem(key && checkKeyPair(key, certificates)) ??
     toFileProblem(
@@ -129,7 +126,7 @@ export function convertTlsDirectory({
     ) ??
     (isTrusted || isVerifiableByClients || caCertificates.length === 0
       ? undefined
-      : untrustedIssuerProblem) ??
+      : describeUntrustedIssuer(certificateChain, caCertificates, sourcePaths.trust)) ??
     // Check that no issuer certificate has expired. The leaf certificate is checked later, together with those of other
     // key stores. The issuers are checked only if the chain leads to a CA in the local CA file. Any other chain may end
     // in an expired root that merely cross-signed the root that clients trust, which is harmless.
@@ -152,4 +149,30 @@ export function convertTlsDirectory({
       trustStore: { certificates: trustedCertificates.map(describeCertificate), readAtMs },
     },
   };
+}
+
+/** Lists the files of a CA directory, without Kubernetes' own hidden entries. Any other path is to be read as a file. */
+function listCaFiles(path: string | undefined): string[] {
+  if (path === undefined) return [];
+  const entries = tryOrUndefined(() => listDirectory(path, (name) => !name.startsWith('.'))) ?? [];
+  return entries.length === 0 ? [path] : entries.map(({ name }) => join(path, name)).sort();
+}
+
+function describeUntrustedIssuer(
+  chain: readonly X509Certificate[],
+  caCertificates: readonly X509Certificate[],
+  caPath: string,
+): ProblemAndRemedy {
+  const issuer = chain.at(-1)?.issuer;
+  const origin = `the certificate was issued by ${issuer?.replaceAll('\n', ', ') || 'an unnamed issuer'}`;
+  const hasNamesake = caCertificates.some(({ ca, subject }) => ca && subject === issuer);
+  return hasNamesake
+    ? {
+        problem: `${origin}, but the CA of that name in ${caPath} has another key, as when a CA has been created again`,
+        remedy: `add the issuing CA to ${caPath} or its trust bundle, or reissue the certificate from the trusted CA (docs/security.md#save-and-restore-the-cas)`,
+      }
+    : {
+        problem: `${origin}, whose CA certificate is neither in this file nor in ${caPath}`,
+        remedy: `add that CA to ${caPath} or its trust bundle; if it is an intermediate CA (CA:TRUE), append it to this file instead`,
+      };
 }

@@ -171,7 +171,7 @@ export const securityCodes = {
     severity: 'error',
     title: 'A file in the certificate directory cannot be used',
     cause:
-      'The file tls.crt, tls.key or ca.crt in the certificate directory is missing or corrupt. Other causes are an encrypted key without a configured password, a key that does not match the certificate, and a certificate that Java would reject.',
+      'The file tls.crt, tls.key or ca.crt in the certificate directory is missing or corrupt. Other causes are an encrypted key without a configured password, a key that does not match the certificate, a certificate from an untrusted CA, and one that Java would reject.',
     fix: 'The message names the faulty file. Correct it in the Secret that is mounted at `ZK_TLS_DIR`. For an encrypted key, set `ZK_TLS_KEY_PASSWORD_FILE`. For a separate CA bundle, set `ZK_TLS_CA`.',
   },
   'ZK-TLS-016': {

@@ -15,7 +15,7 @@ export const tlsSettings = {
   tlsDir: defineOptionalSetting('ZK_TLS_DIR', absolutePath, {
     whenUnset: 'TLS is disabled',
     description:
-      'The certificate directory. Setting it enables TLS for clients and between members. The directory must contain ca.crt, tls.crt and tls.key. A single credentialbundle.pem can replace tls.crt and tls.key.',
+      'The certificate directory. Setting it enables TLS for clients and between members. The directory must contain ca.crt, tls.crt and tls.key. A single credentialbundle.pem can replace tls.crt and tls.key, and a directory ca.d with several files can replace ca.crt.',
     goesTo: 'zoo.cfg ssl.*, ssl.quorum.*',
   }),
   clientTlsDir: defineOptionalSetting('ZK_CLIENT_TLS_DIR', absolutePath, {

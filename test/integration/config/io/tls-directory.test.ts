@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { convertTlsDirectory } from '../../../../src/config/io/tls-directory.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.ts';
@@ -54,6 +54,7 @@ function compose(files: Files, { mode = 0o640, ...options }: Options = {}) {
   const defaultFiles = { 'tls.crt': text('rsa.crt'), 'tls.key': text('pkcs8.key'), 'ca.crt': text('ca.crt') };
   for (const [name, content] of Object.entries({ ...defaultFiles, ...files })) {
     if (content === undefined) continue;
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), content);
     chmodSync(join(directory, name), mode);
   }
@@ -73,7 +74,7 @@ function compose(files: Files, { mode = 0o640, ...options }: Options = {}) {
     expect(problem).not.toContain('undefined');
     return `${subject === directory ? 'DIR' : basename(subject)} ${problem}`;
   });
-  return { found: found.join(', '), key: stores?.key, trust: stores?.trust };
+  return { found: found.join(', '), remedy: findings[0]?.remedy, key: stores?.key, trust: stores?.trust };
 }
 
 const certificateOf = (format: string) => text(`${format.startsWith('ec') ? format : 'rsa'}.crt`);
@@ -126,6 +127,25 @@ describe('loading a TLS certificate directory', () => {
     expect(compose({ 'ca.crt': text('trusted.crt') + text('ca.crt') }).trust).toBe(
       text('other-ca.crt') + text('ca.crt'),
     );
+  });
+
+  it('every file in ca.d is trusted if there is no CA file, and a faulty one is named', () => {
+    const files = { 'ca.d/a.crt': text('other-ca.crt'), 'ca.d/b.crt': text('ca.crt'), 'ca.d/.hidden': '' };
+    expect(compose(files).trust).toBe(text('ca.crt'));
+    const withoutFile = { ...files, 'ca.crt': undefined };
+    expect(compose(withoutFile).trust).toBe(text('other-ca.crt') + text('ca.crt'));
+    expect(compose({ ...withoutFile, 'ca.d/a.crt': '' }).found).toBe(
+      'a.crt the file contains no PEM certificate',
+    );
+    expect(compose({ 'ca.crt': undefined, 'ca.d/.hidden': '' }).found).toMatch(/^ca\.d the file /);
+  });
+
+  it('a certificate from another CA of the same name is not mistaken for an incomplete chain', () => {
+    issue('same-name', { subject: '/CN=ca', extensions: [CA_EXTENSION] });
+    const { found, remedy } = compose({ 'ca.crt': text('same-name.crt') });
+    expect(found).toMatch(/^tls\.crt the certificate was issued by CN=ca, but .* has another key/);
+    expect(remedy).not.toContain('intermediate');
+    expect(compose({ 'ca.crt': text('other-ca.crt') }).remedy).toMatch(/^add that CA .* intermediate/);
   });
 
   it('a CA file may be missing if peers are not verified, and may omit the issuing CA unless the certificate is a client certificate', () => {
