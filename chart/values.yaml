@@ -676,7 +676,7 @@ tls:
     passwordsSecretName: ""
     trustBundle:
       # A ConfigMap with the CA certificates that are trusted for clients. It replaces those in the Secret, for example while
-      # you rotate the CA.
+      # you replace the CA of your own issuer.
       configMapName: ""
       # The ConfigMap key that contains the CA certificates.
       # schema: {minLength: 1}
@@ -716,6 +716,21 @@ tls:
     # Whether to create one private CA for the members and another for the clients. They last 20 years, and `helm uninstall`
     # keeps them.
     createIssuers: false
+    clientsCa:
+      # The number of the clients' private CA. Raise it by one to replace the CA, and go through each `stage`
+      # (docs/security.md#replace-the-clients-ca).
+      # schema: {minimum: 1}
+      generation: 1
+      # How far this generation has replaced the previous one: `create`, `trust`, `issue` or `done`, in that order.
+      # schema: {enum: [create, trust, issue, done]}
+      stage: done
+    quorumCa:
+      # Like `tls.certManager.clientsCa.generation`, for the members' private CA.
+      # schema: {minimum: 1}
+      generation: 1
+      # How far this generation has replaced the previous one: `trust`, `issue` or `done`, in that order.
+      # schema: {enum: [trust, issue, done]}
+      stage: done
     # Your own issuer. With `createIssuers`, it replaces only the clients' CA. Set `name`, and also `kind` and `group` if it is
     # not an Issuer in the release namespace.
     # schema: {type: object, additionalProperties: false, properties: {name: {type: string}, kind: {type: string}, group: {type: string}}}

@@ -5,11 +5,12 @@
 {{- end }}
 
 {{- /* The name of the Secret for client or quorum TLS. The private CAs never write to <fullname>-tls, which running members may
-       use for both sides. Arguments: root, side. */}}
+       use for both sides. Arguments: root, side, and optionally the suffix of a CA other than the one that the members present. */}}
 {{- define "zk-entrypoint.tlsSecret" -}}
 {{- $suffix := "tls" }}
 {{- if .root.Values.tls.certManager.createIssuers }}
-{{- $suffix = eq .side "quorum" | ternary "quorum-tls" "server-tls" }}
+{{- $generation := hasKey . "suffix" | ternary .suffix (include "zk-entrypoint.privateCa" . | fromJson).served }}
+{{- $suffix = print (eq .side "quorum" | ternary "quorum-tls" "server-tls") $generation }}
 {{- end }}
 {{- (get .root.Values.tls .side).existingSecret | default (printf "%s-%s" (include "zookeeper.fullname" .root) $suffix) }}
 {{- end }}
@@ -114,6 +115,9 @@ spec: {{ toJson .spec }}
 {{- $servesClients := include "zk-entrypoint.usesCertManager" (dict "root" . "side" "client") }}
 {{- if and $values.clients (not $servesClients) }}
 tls.certManager.clients requires tls.certManager.enabled and tls.client.enabled, without tls.client.existingSecret
+{{- end }}
+{{- range $side := list "client" "quorum" }}
+{{- include "zk-entrypoint.describeCaProblems" (dict "root" $ "side" $side) }}
 {{- end }}
 {{- if $values.enabled }}
 {{- if not (or $values.issuerRef.name (and $values.createIssuers (not $values.issuerRef))) }}

@@ -223,6 +223,10 @@ ssl.quorum.clientHostnameVerification=false
 {{- $store := $tls.existingSecretKeystoreKey }}
 {{- $trust := $tls.existingSecretTruststoreKey }}
 {{- $bundle := $tls.trustBundle.configMapName }}
+{{- $ca := include "zk-entrypoint.privateCa" (dict "root" $ "side" $side) | fromJson }}
+{{- $trustsTwo := hasKey $ca "trusted" }}
+{{- /* An image that cannot read ca.d then finds no CA at all, and fails the check before the upgrade. */}}
+{{- $caPath := ternary "ca.d/own.crt" "ca.crt" $trustsTwo }}
 - name: tls-{{ $side }}
   projected:
     # 288 is 0440 in octal, which lets the pod's fsGroup read the files.
@@ -230,7 +234,7 @@ ssl.quorum.clientHostnameVerification=false
     sources:
       - secret:
           name: {{ include "zk-entrypoint.tlsSecret" (dict "root" $ "side" $side) }}
-          {{- if and (or $store $trust $bundle) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
+          {{- if and (or $store $trust $bundle $trustsTwo) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
           items:
             {{- if $store }}
             - { key: {{ $store }}, path: credentialbundle.pem }
@@ -239,14 +243,20 @@ ssl.quorum.clientHostnameVerification=false
             - { key: tls.key, path: tls.key }
             {{- end }}
             {{- if not $bundle }}
-            - { key: {{ $trust | default "ca.crt" }}, path: ca.crt }
+            - { key: {{ $trust | default "ca.crt" }}, path: {{ $caPath }} }
             {{- end }}
           {{- end }}
       {{- with $bundle }}
       - configMap:
           name: {{ quote . }}
           items:
-            - { key: {{ quote $tls.trustBundle.key }}, path: ca.crt }
+            - { key: {{ quote $tls.trustBundle.key }}, path: {{ $caPath }} }
+      {{- end }}
+      {{- if $trustsTwo }}
+      - secret:
+          name: {{ include "zk-entrypoint.tlsSecret" (dict "root" $ "side" $side "suffix" $ca.trusted) }}
+          items:
+            - { key: ca.crt, path: ca.d/other.crt }
       {{- end }}
       {{- with $tls.passwordsSecretName }}
       - secret:

@@ -20,6 +20,7 @@
 {{- $strategy := ternary (dict "type" $values.updateStrategy) $values.updateStrategy (kindIs "string" $values.updateStrategy) }}
 {{- $annotations := include "zk-entrypoint.renderValue" (dict "root" $root "value" $values.statefulsetAnnotations) | fromYaml }}
 {{- $_ := set $annotations "zk-entrypoint/immutable-values" (include "zk-entrypoint.immutableValues" $root) }}
+{{- $_ := mergeOverwrite $annotations (include "zk-entrypoint.caStepAnnotations" $root | fromYaml) }}
 {{- if ($values.managedUpgrades).enabled }}
 {{- $strategy = dict "type" "OnDelete" }}
 {{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}

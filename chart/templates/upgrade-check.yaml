@@ -67,7 +67,11 @@ spec:
 {{- range $volume := $volumes }}
 {{- $side := get (dict "tls-client" "client" "tls-quorum" "quorum") $volume.name }}
 {{- if and $side (not (has $side $issuedSides)) (include "zk-entrypoint.usesCertManager" (dict "root" $root "side" $side)) }}
-{{- $_ := set (first $volume.projected.sources).secret "optional" true }}
+{{- range $volume.projected.sources }}
+{{- if and .secret (ne .secret.name (get $values.tls $side).passwordsSecretName) }}
+{{- $_ := set .secret "optional" true }}
+{{- end }}
+{{- end }}
 {{- $issuedSides = append $issuedSides $side }}
 {{- end }}
 {{- end }}

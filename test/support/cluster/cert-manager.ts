@@ -1,9 +1,13 @@
 /** Gets the Certificates of a test issued: by cert-manager if the cluster has it, and otherwise with OpenSSL. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import { eventually } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../openssl.ts';
+import { getTestJavaHome } from '../real-members.ts';
 
 interface Certificate {
   readonly metadata: { readonly name: string };
@@ -17,6 +21,7 @@ interface Certificate {
     readonly usages?: readonly string[];
     readonly privateKey: { readonly rotationPolicy: string };
     readonly additionalOutputFormats?: readonly object[];
+    readonly keystores?: { readonly jks?: { readonly password?: string } };
   };
   readonly status?: { readonly conditions: readonly { readonly type: string }[] };
 }
@@ -26,6 +31,12 @@ interface Issuer {
   readonly spec: { readonly ca?: { readonly secretName: string } };
 }
 
+interface Secret {
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+const ISSUER_ANNOTATION = 'cert-manager.io/issuer-name';
 const STAND_IN_LABEL = 'zk-test-stand-in';
 const openssl = createOpensslWorkspace();
 
@@ -67,6 +78,19 @@ export async function renewCertificate(namespace: Namespace, name: string): Prom
   await eventually(async () => expect((await readTlsSecret(namespace, name)).cert).not.toBe(cert));
 }
 
+/** Renews the CAs, and then the other certificates, except those whose Issuer is gone. */
+export async function renewAllCertificates(namespace: Namespace): Promise<void> {
+  const issuers = (await namespace.kubectl('get', 'issuers', '--output=name')).split('\n');
+  const { items } = await namespace.get<{ items: Certificate[] }>('certificates');
+  const renewable = items.filter(({ spec }) =>
+    issuers.some((name) => name.endsWith(`/${spec.issuerRef.name}`)),
+  );
+  for (const isCA of [true, undefined]) {
+    const group = renewable.filter(({ spec }) => spec.isCA === isCA);
+    await Promise.all(group.map(({ metadata }) => renewCertificate(namespace, metadata.name)));
+  }
+}
+
 function setCondition(namespace: Namespace, name: string, type: string): Promise<string> {
   const conditions = [{ type, status: 'True', lastTransitionTime: new Date().toISOString() }];
   const patch = `--patch=${JSON.stringify({ status: { conditions } })}`;
@@ -89,52 +113,100 @@ function defineResource(kind: string) {
   };
 }
 
-/** Issues each Certificate that is being renewed or whose Secret is missing. */
+/** Issues each Certificate that is being renewed, or whose Secret is missing or from another issuer. */
 async function issuePending(namespace: Namespace): Promise<void> {
   const { items } = await namespace.get<{ items: Certificate[] }>('certificates');
-  const secrets = new Set((await namespace.kubectl('get', 'secrets', '--output=name')).split('\n'));
-  const exists = (name: string) => secrets.has(`secret/${name}`);
-  /** Returns the name of the files. The Secret is read each time, because a test may have restored it. */
+  const { items: secrets } = await namespace.get<{ items: Secret[] }>(
+    'secrets',
+    '--field-selector=type=kubernetes.io/tls',
+  );
+  const find = (name: string) => secrets.find(({ metadata }) => metadata.name === name);
+  const issued = new Set(
+    secrets.filter(({ data }) => data?.['tls.crt']).map(({ metadata }) => metadata.name),
+  );
+  /** The Secret is read each time, because a test may have restored it. */
   const download = async (name: string) => {
-    const { cert, key } = await readTlsSecret(namespace, name);
-    openssl.write(`${namespace.name}-${name}.crt`, cert);
-    openssl.write(`${namespace.name}-${name}.key`, key);
-    return `${namespace.name}-${name}`;
+    const files = await readTlsSecret(namespace, name);
+    const file = `${namespace.name}-${name}`;
+    openssl.write(`${file}.crt`, files.cert);
+    openssl.write(`${file}.key`, files.key);
+    return { ...files, file };
   };
   for (const { metadata, spec, status } of items) {
-    if (status?.conditions[0]?.type === 'Ready' && exists(spec.secretName)) continue;
-    const issuer = await namespace.get<Issuer>('issuer', spec.issuerRef.name);
-    const authority = issuer.spec.ca?.secretName;
-    if (authority !== undefined && !exists(authority)) continue;
+    const secret = find(spec.secretName);
+    const isCurrent =
+      (secret?.metadata.annotations?.[ISSUER_ANNOTATION] ?? spec.issuerRef.name) === spec.issuerRef.name;
+    if (status?.conditions[0]?.type === 'Ready' && issued.has(spec.secretName) && isCurrent) continue;
+    const { items: issuers } = await namespace.get<{ items: Issuer[] }>('issuers');
+    const issuer = issuers.find(({ metadata: { name } }) => name === spec.issuerRef.name);
+    if (issuer === undefined) continue;
+    const authorityName = issuer.spec.ca?.secretName;
+    if (authorityName !== undefined && !issued.has(authorityName)) continue;
     const file = `${namespace.name}-${spec.secretName}`;
-    const authorityFile = authority && (await download(authority));
-    const keepsKey = exists(spec.secretName) && spec.privateKey.rotationPolicy === 'Never';
+    const authority = authorityName === undefined ? undefined : await download(authorityName);
+    const keepsKey = secret !== undefined && spec.privateKey.rotationPolicy === 'Never';
     openssl.issue(file, {
       subject: `/CN=${spec.commonName}`,
       extensions: listExtensions(spec),
-      ...(authorityFile && { issuer: authorityFile }),
-      ...(keepsKey && { existingKeyFile: `${await download(spec.secretName)}.key` }),
+      ...(authority && { issuer: authority.file }),
+      ...(keepsKey && { existingKeyFile: `${(await download(spec.secretName)).file}.key` }),
     });
-    const [cert, key] = [openssl.text(`${file}.crt`), openssl.text(`${file}.key`)];
-    await namespace.apply({
+    // The chain has every CA but the root, which is in ca.crt.
+    const cert =
+      openssl.text(`${file}.crt`) + (authority && authority.cert !== authority.ca ? authority.cert : '');
+    const [key, ca] = [openssl.text(`${file}.key`), authority?.ca ?? cert];
+    const password = spec.keystores?.jks?.password;
+    const manifest = {
       apiVersion: 'v1',
       kind: 'Secret',
       type: 'kubernetes.io/tls',
-      metadata: { ...spec.secretTemplate, name: spec.secretName },
+      metadata: {
+        ...spec.secretTemplate,
+        name: spec.secretName,
+        annotations: { [ISSUER_ANNOTATION]: spec.issuerRef.name },
+      },
       stringData: {
         'tls.crt': cert,
         'tls.key': key,
-        'ca.crt': openssl.text(`${authorityFile ?? file}.crt`),
+        'ca.crt': ca,
         ...(spec.additionalOutputFormats && { 'tls-combined.pem': key + cert }),
       },
-    });
-    secrets.add(`secret/${spec.secretName}`);
+      ...(password && { data: createKeyStores(file, ca, password) }),
+    };
+    namespace.writeFile('issued.json', JSON.stringify(manifest));
+    await namespace.kubectl('apply', '--server-side', '--force-conflicts', '--filename=issued.json');
+    issued.add(spec.secretName);
     await setCondition(namespace, metadata.name, 'Ready');
   }
 }
 
+/** Returns the stores in base64. Java also reads a PKCS#12 file as JKS. */
+function createKeyStores(file: string, ca: string, password: string) {
+  const path = (name: string) => join(openssl.directory, name);
+  openssl.openssl(
+    `pkcs12 -export -in ${file}.crt -inkey ${file}.key -passout pass:${password} -out keystore.jks`,
+  );
+  rmSync(path('truststore.jks'), { force: true });
+  const flags = [
+    '-noprompt',
+    '-storetype',
+    'JKS',
+    '-storepass',
+    password,
+    '-keystore',
+    path('truststore.jks'),
+  ];
+  execFileSync(join(getTestJavaHome(), 'bin/keytool'), ['-importcert', ...flags], {
+    input: ca,
+    stdio: 'pipe',
+  });
+  return Object.fromEntries(
+    ['keystore.jks', 'truststore.jks'].map((name) => [name, readFileSync(path(name), 'base64')]),
+  );
+}
+
 function listExtensions({ isCA, dnsNames, usages = [] }: Certificate['spec']): string[] {
-  // A new CA has the subject of the old one, so only the key identifiers tell them apart.
+  // A CA that was lost and created again has the same subject, so only the key identifiers tell them apart.
   if (isCA) return [CA_EXTENSION, 'subjectKeyIdentifier=hash'];
   const purposes = usages.filter((usage) => usage.endsWith(' auth')).map((usage) => usage.replace(' a', 'A'));
   const names = dnsNames?.map((name) => `DNS:${name}`);

@@ -1,5 +1,4 @@
 import { expect } from 'vitest';
-import { eventually } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { useCertManager } from './cert-manager.ts';
 import { readDocumentedCommands, stubRegistry } from './documentation.ts';
@@ -32,17 +31,4 @@ export async function installProduction(
   const values = '--values=chart/values-production.yaml';
   await namespace.helm('install', 'zk', 'chart', '--timeout=7m', values, ...MANAGED_FLAGS, ...flags);
   return new ManagedRelease(namespace);
-}
-
-/** Waits until every member has loaded a new certificate since its pod started. */
-export async function waitForNewCertificate(
-  release: ManagedRelease,
-  recipients: 'clients' | 'the other members',
-): Promise<void> {
-  for (const { name } of await release.pods())
-    await eventually(async () =>
-      expect(await release.namespace.kubectl('logs', name)).toContain(
-        `${recipients} now get the certificate`,
-      ),
-    );
 }

@@ -3,7 +3,7 @@ import { readTlsSecret, renewCertificate } from '../../../support/cluster/cert-m
 import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import { shakeHands } from '../../../support/cluster/handshake.ts';
-import { installProduction, waitForNewCertificate } from '../../../support/cluster/production.ts';
+import { installProduction } from '../../../support/cluster/production.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
 
 const AUTHORITIES = ['zk-clients-ca', 'zk-quorum-ca'];
@@ -12,10 +12,7 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
   timeout: 2_400_000,
 }, async () => {
   const namespace = await useNamespace('lost-ca');
-  const release = await installProduction(
-    namespace,
-    '--set=replicaCount=1,tls.certManager.clients={app,other}',
-  );
+  await installProduction(namespace, '--set=replicaCount=1,tls.certManager.clients={app,other}');
   const read = (name: string) => readTlsSecret(namespace, name);
   const readKeys = () => Promise.all(AUTHORITIES.map(async (name) => (await read(name)).key));
   const connect = (credentials: object) =>
@@ -37,25 +34,26 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
     expect(await connectBoth()).toEqual(['refused', 'accepted']);
   };
 
-  const [save, restore = 'false'] = readDocumentedBlocks('docs/security.md', 'Save and restore the CAs');
+  const [save, restore = 'false', reissue = 'false'] = readDocumentedBlocks(
+    'docs/security.md',
+    'Save and restore the CAs',
+  );
   const [keys, firstFiles] = [await readKeys(), await read('zk-client-app')];
   await namespace.shell(save);
   await loseAuthorities();
   await namespace.shell(restore);
-  await waitForNewCertificate(release, 'clients');
   await eventually(async () => expect(await connectBoth()).toEqual(['accepted', 'accepted']));
   expect(await connect(firstFiles)).toBe('accepted');
   expect(await readKeys()).toEqual(keys);
 
   await loseAuthorities();
-  const [, trust, reissueServer, ...lastSteps] = readDocumentedBlocks(
-    'docs/security.md',
-    "Replace the clients' CA",
+  const readSteps = (heading: string) => readDocumentedBlocks('docs/security.md', heading);
+  await expect(namespace.shell(readSteps("Replace the clients' CA")[0])).rejects.toThrow(
+    'no longer has the CA',
   );
-  for (const commands of [trust, reissueServer, ...lastSteps]) {
-    await namespace.shell(commands ?? 'false');
-    if (commands === reissueServer) await waitForNewCertificate(release, 'clients');
-    expect(await connectBoth()).toEqual(['accepted', 'accepted']);
-  }
+  await namespace.shell(reissue);
+  await eventually(async () => expect(await connectBoth()).toEqual(['accepted', 'accepted']));
   expect(await connect({ ...firstFiles, rejectUnauthorized: false })).toBe('refused');
+  for (const commands of readSteps("Replace the members' CA")) await namespace.shell(commands);
+  expect(await connectBoth()).toEqual(['accepted', 'accepted']);
 });

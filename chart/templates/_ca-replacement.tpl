@@ -1,0 +1,120 @@
+{{- /* The replacement of a private CA (docs/security.md#rotate-the-ca). Each generation has its own subject, Issuer and members'
+       Secret. A stage only chooses which Secrets the members mount, and which Issuer the applications have, so it can be applied
+       again, and a renewal changes nobody's trust.
+
+       cert-manager puts exactly one CA into an application's ca.crt and trust stores. So during the replacement, the members show
+       clients a chain that is valid under either CA: the old CA cross-signs the subject and the key of the new one. */}}
+
+{{- /* Describes the private CA of a side as JSON. Arguments: root, side.
+         key, stage      the key of its values, and the stage
+         step            the number of stages since the first generation
+         isUsed          whether the chart creates this CA
+         new, old, cross the suffixes of the objects' names
+         served, trusted the suffixes of the Secret that the members present, and of another whose CA they also trust */}}
+{{- define "zk-entrypoint.privateCa" -}}
+{{- $values := .root.Values.tls.certManager }}
+{{- $isClient := eq .side "client" }}
+{{- $key := ternary "clientsCa" "quorumCa" $isClient }}
+{{- $generation := int (get $values $key).generation }}
+{{- $stage := (get $values $key).stage }}
+{{- $stages := include "zk-entrypoint.caStages" $key | splitList " " }}
+{{- $new := gt $generation 1 | ternary (printf "-%d" $generation) "" }}
+{{- $old := gt $generation 2 | ternary (printf "-%d" (sub $generation 1)) "" }}
+{{- $ca := dict "key" $key "stage" $stage "new" $new "old" $old "served" $new }}
+{{- range $index, $_ := $stages }}
+{{- if eq . $stage }}
+{{- $_ := set $ca "step" (add1 (add $index (mul (sub $generation 2) (len $stages)))) }}
+{{- end }}
+{{- end }}
+{{- if and $values.createIssuers (include "zk-entrypoint.usesCertManager" .) (not (and $isClient $values.issuerRef)) }}
+{{- $_ := set $ca "isUsed" true }}
+{{- if eq $stage "done" }}
+{{- else if $isClient }}
+{{- $_ := set $ca "cross" (print $new "-cross") }}
+{{- $_ := set $ca "served" (eq $stage "create" | ternary $old $ca.cross) }}
+{{- if ne $stage "create" }}
+{{- $_ := set $ca "trusted" $new }}
+{{- end }}
+{{- else }}
+{{- $_ := set $ca "served" (eq $stage "trust" | ternary $old $new) }}
+{{- $_ := set $ca "trusted" (eq $stage "trust" | ternary $new $old) }}
+{{- end }}
+{{- else }}
+{{- $_ := set $ca "served" "" }}
+{{- end }}
+{{- toJson $ca }}
+{{- end }}
+
+{{- /* The stages of clientsCa or quorumCa, in order. */}}
+{{- define "zk-entrypoint.caStages" -}}
+{{ if eq . "clientsCa" }}create {{ end }}trust issue done
+{{- end }}
+
+{{- /* The StatefulSets' annotations that record how far each CA has come, as YAML. */}}
+{{- define "zk-entrypoint.caStepAnnotations" -}}
+{{- range $side := list "client" "quorum" }}
+{{- with (include "zk-entrypoint.privateCa" (dict "root" $ "side" $side) | fromJson).step }}
+zk-entrypoint/{{ $side }}-ca-step: {{ int . | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Prints the values of a step, for --set. Arguments: root, key, step. */}}
+{{- define "zk-entrypoint.describeCaStep" -}}
+{{- $stages := include "zk-entrypoint.caStages" .key | splitList " " }}
+{{- $position := add .step (len $stages) -1 }}
+{{- $path := printf "%stls.certManager.%s" (include "zk-entrypoint.valuePrefix" .root) .key -}}
+{{ $path }}.generation={{ add1 (div $position (len $stages)) }},{{ $path }}.stage={{ index $stages (mod $position (len $stages)) }}
+{{- end }}
+
+{{- /* The P-256 public key of ca.crt in a Secret's data, in hex. Unlike the certificate, it outlasts a renewal of the CA. */}}
+{{- define "zk-entrypoint.caPublicKey" -}}
+{{ regexReplaceAll `-----[A-Z ]+-----|\s` (get . "ca.crt" | b64dec) "" | b64dec | printf "%x" | regexFind "2a8648ce3d030107034200.{130}" }}
+{{- end }}
+
+{{- /* Describes the problems of one side's replacement, one per line. Arguments: root, side. */}}
+{{- define "zk-entrypoint.describeCaProblems" -}}
+{{- $root := .root }}
+{{- $ca := include "zk-entrypoint.privateCa" . | fromJson }}
+{{- $path := print "tls.certManager." $ca.key }}
+{{- $name := include "zookeeper.fullname" $root }}
+{{- $namespace := $root.Release.Namespace }}
+{{- $isReplacing := ne $ca.stage "done" }}
+{{- if and $isReplacing (not $ca.isUsed) }}
+{{ $path }}.stage has no effect, because the chart does not create this CA: see docs/security.md#replace-a-ca-of-your-own
+{{- else if and $isReplacing (not $ca.new) }}
+{{ $path }}.stage is {{ $ca.stage }}, but there is no earlier CA to replace: raise {{ $path }}.generation
+{{- else if and $isReplacing $root.Values.tls.trustBundle.configMapName }}
+tls.trustBundle would keep the members from trusting the new CA: use tls.client.trustBundle or tls.quorum.trustBundle instead
+{{- else if $ca.isUsed }}
+{{- $step := int $ca.step }}
+{{- $annotation := printf "zk-entrypoint/%s-ca-step" .side }}
+{{- range $set := list $name (and $root.Values.observers.replicaCount (print $name "-observer")) | compact }}
+{{- with lookup "apps/v1" "StatefulSet" $namespace $set }}
+{{- $liveStep := dig "metadata" "annotations" $annotation "0" . | atoi }}
+{{- $live := include "zk-entrypoint.describeCaStep" (dict "root" $root "key" $ca.key "step" $liveStep) }}
+{{- $isRolledOut := ge (int (dig "status" "updatedReplicas" 0 .)) (int .spec.replicas) }}
+{{- if or (gt $step (add1 $liveStep)) (lt $step (sub $liveStep 1)) }}
+{{- $next := dict "root" $root "key" $ca.key "step" (gt $step $liveStep | ternary 1 -1 | add $liveStep) }}
+{{ $path }} would skip a stage, which locks out clients or members. {{ $set }} has {{ $live }}. Keep that, or set {{ include "zk-entrypoint.describeCaStep" $next }} first
+{{- else if and (gt $step $liveStep) (not $isRolledOut) (not (hasSuffix "=done" $live)) }}
+not every pod of {{ $set }} has the previous stage of {{ $path }} yet: repeat the upgrade with {{ $live }}, and let it finish
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if $ca.cross }}
+{{- $authority := print $name "-clients-ca" }}
+{{- $read := dict }}
+{{- range $role, $secret := dict "old" (print $authority $ca.old) "cross" (print $authority $ca.cross) "new" (print $authority $ca.new) "served" (print $name "-server-tls" $ca.served) }}
+{{- $_ := set $read $role ((lookup "v1" "Secret" $namespace $secret).data | default dict) }}
+{{- end }}
+{{- if eq $ca.stage "create" }}
+{{- if and $read.served (ne (include "zk-entrypoint.caPublicKey" $read.served) (include "zk-entrypoint.caPublicKey" $read.old)) }}
+the Secret {{ $authority }}{{ $ca.old }} no longer has the CA that the applications trust, so it cannot vouch for a new one: see docs/security.md#save-and-restore-the-cas
+{{- end }}
+{{- else if and $read.cross (ne (get $read.cross "tls.key") (get $read.new "tls.key")) }}
+the Secret {{ $authority }}{{ $ca.new }} must have the key of {{ $authority }}{{ $ca.cross }}: delete it if it exists, and copy the key as in docs/security.md#replace-the-clients-ca
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,140 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
+import { listAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
+import { CHART_PATH, HELM_PATH, runHelm } from '../../support/helm.ts';
+import { CA_EXTENSION, createOpensslWorkspace } from '../../support/openssl.ts';
+import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+import { useApiServer } from './rendered.ts';
+
+const openssl = createOpensslWorkspace();
+
+/** Renders the production values at a step such as `clientsCa 2 trust`. */
+async function render(step: string, ...flags: string[]) {
+  const [key, generation, stage] = step.split(' ');
+  const { exitCode, stdout, stderr } = await runHelm(
+    ...['template', 'zk', CHART_PATH, '-f', join(CHART_PATH, 'values-production.yaml')],
+    `--set=tls.certManager.clients={app},tls.certManager.${key}.generation=${generation},tls.certManager.${key}.stage=${stage}`,
+    ...flags,
+  );
+  if (exitCode !== 0) throw new Error(stderr);
+  return extractObjects(parseYamlDocuments(stdout));
+}
+
+const find = (objects: KubernetesObject[], kind: string, name: string) =>
+  objects.find((object) => object.kind === kind && object.name === name)?.tree;
+
+function listSecrets(workload: YamlValue | undefined, side: string) {
+  const volumes = listAt(workload, 'spec', 'template', 'spec', 'volumes');
+  const volume = volumes.find((entry) => valueAt(entry, 'name') === `tls-${side}`);
+  return listAt(volume, 'projected', 'sources').map((source) => valueAt(source, 'secret'));
+}
+
+async function upgrade(from: string, to: string, { updatedReplicas = 3, secrets = {} } = {}) {
+  const set = { ...(find(await render(from), 'StatefulSet', 'zk') as object), status: { updatedReplicas } };
+  const live = Object.entries(secrets).map(([name, text]) => {
+    const content = Buffer.from(String(text)).toString('base64');
+    return {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name },
+      data: { 'ca.crt': content, 'tls.key': content },
+    };
+  });
+  return render(to, '--is-upgrade', ...(await useApiServer(extractObjects([set, ...live] as YamlValue[]))));
+}
+
+describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
+  it.each([
+    ['clientsCa 2 create', 'zk-server-tls', 'zk-clients-ca'],
+    ['clientsCa 2 trust', 'zk-server-tls-2-cross,zk-server-tls-2', 'zk-clients-ca'],
+    ['clientsCa 2 issue', 'zk-server-tls-2-cross,zk-server-tls-2', 'zk-clients-ca-2'],
+    ['clientsCa 2 done', 'zk-server-tls-2', 'zk-clients-ca-2'],
+    ['clientsCa 3 trust', 'zk-server-tls-3-cross,zk-server-tls-3', 'zk-clients-ca-2'],
+    ['quorumCa 2 trust', 'zk-quorum-tls,zk-quorum-tls-2', 'zk-clients-ca'],
+    ['quorumCa 2 issue', 'zk-quorum-tls-2,zk-quorum-tls', 'zk-clients-ca'],
+    ['quorumCa 2 done', 'zk-quorum-tls-2', 'zk-clients-ca'],
+  ])('at %s, the members mount %s, and %s issues for applications', async (step, mounted, issuer) => {
+    const objects = await render(step);
+    const side = step.startsWith('clients') ? 'client' : 'quorum';
+    const names = mounted.split(',');
+    expect(listSecrets(find(objects, 'StatefulSet', 'zk'), side)).toMatchObject(
+      names.map((name) => ({ name })),
+    );
+    // They may not exist before the upgrade.
+    expect(listSecrets(find(objects, 'Job', 'zk-check'), side)).toMatchObject(
+      names.map(() => ({ optional: true })),
+    );
+    const readIssuer = (name: string) =>
+      valueAt(find(objects, 'Certificate', name), 'spec', 'issuerRef', 'name');
+    expect(readIssuer('zk-client-app')).toBe(issuer);
+    for (const name of [...names, 'zk-client-app'])
+      expect(find(objects, 'Issuer', String(readIssuer(name))), name).toBeDefined();
+    const results = await checkManifestDocuments(objects.map(({ tree }) => tree));
+    expect(results.map(({ findings }) => findings)).toEqual([[]]);
+  });
+
+  it('gives each generation its own subject, which the previous one cross-signs', async () => {
+    const authorities = (await render('clientsCa 3 trust'))
+      .filter(({ kind, name }) => kind === 'Certificate' && name.startsWith('zk-clients-ca'))
+      .map(({ name, tree }) => [
+        name,
+        valueAt(tree, 'spec', 'commonName'),
+        valueAt(tree, 'spec', 'issuerRef', 'name'),
+      ]);
+    expect(authorities).toEqual([
+      ['zk-clients-ca-2', 'zk-clients-ca-2', 'zk-self-signed'],
+      ['zk-clients-ca-3-cross', 'zk-clients-ca-3', 'zk-clients-ca-2'],
+      ['zk-clients-ca-3', 'zk-clients-ca-3', 'zk-self-signed'],
+    ]);
+  });
+
+  it.each([
+    ['clientsCa 1 done', 'clientsCa 2 create', 0],
+    ['clientsCa 2 done', 'clientsCa 3 create', 3],
+    ['clientsCa 2 create', 'clientsCa 1 done', 3],
+    ['quorumCa 2 trust', 'quorumCa 2 issue', 3],
+    ['quorumCa 2 issue', 'quorumCa 2 issue', 1],
+    ['quorumCa 2 issue', 'quorumCa 2 trust', 1],
+  ])('allows going from %s to %s with %i updated pods', async (from, to, updatedReplicas) => {
+    expect(await upgrade(from, to, { updatedReplicas })).not.toEqual([]);
+  });
+
+  it.each([
+    ['clientsCa 1 done', 'clientsCa 2 done', 3, /set \S+generation=2,\S+stage=create first/],
+    ['quorumCa 2 trust', 'quorumCa 2 done', 3, /set \S+generation=2,\S+stage=issue first/],
+    ['quorumCa 2 done', 'quorumCa 1 done', 3, /zk has \S+generation=2,\S+stage=done\. Keep that/],
+    ['quorumCa 2 trust', 'quorumCa 2 issue', 2, /repeat the upgrade with \S+generation=2,\S+stage=trust/],
+  ])('refuses going from %s to %s with %i updated pods', async (from, to, updatedReplicas, message) => {
+    await expect(upgrade(from, to, { updatedReplicas })).rejects.toThrow(message);
+  });
+
+  it('refuses to go on until the key has been copied', async () => {
+    const trust = (secrets: object) =>
+      upgrade('clientsCa 2 create', 'clientsCa 2 trust', {
+        secrets: { 'zk-clients-ca-2-cross': 'key', ...secrets },
+      });
+    await expect(trust({})).rejects.toThrow('must have the key of zk-clients-ca-2-cross');
+    await expect(trust({ 'zk-clients-ca-2': 'other' })).rejects.toThrow('must have the key');
+    await trust({ 'zk-clients-ca-2': 'key' });
+  });
+
+  it('refuses to start from a CA that was lost, but not from one that was renewed', async () => {
+    for (const name of ['first', 'lost']) openssl.issue(name, { extensions: [CA_EXTENSION] });
+    openssl.issue('renewed', { extensions: [CA_EXTENSION], existingKeyFile: 'first.key' });
+    const create = (name: string) =>
+      upgrade('clientsCa 1 done', 'clientsCa 2 create', {
+        secrets: { 'zk-server-tls': openssl.text('first.crt'), 'zk-clients-ca': openssl.text(`${name}.crt`) },
+      });
+    await expect(create('lost')).rejects.toThrow('no longer has the CA that the applications trust');
+    await create('renewed');
+  });
+
+  it.each([
+    ['clientsCa 1 trust', 'replicaCount=3', 'no earlier CA'],
+    ['clientsCa 2 create', 'tls.certManager.issuerRef.name=mine', 'does not create this CA'],
+    ['quorumCa 2 trust', 'tls.trustBundle.configMapName=all', 'tls.trustBundle would keep'],
+  ])('refuses %s with %s', async (step, flag, message) => {
+    await expect(render(step, `--set=${flag}`)).rejects.toThrow(message);
+  });
+});
