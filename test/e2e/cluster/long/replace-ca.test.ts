@@ -49,7 +49,7 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
   };
   /** Runs a step twice, and then lets every renewal fall due. The first run is interrupted if it restarts the members. */
   const runStep = async (commands = 'false') => {
-    await namespace.tryRun('timeout', '--signal=INT', '40', 'bash', '-c', commands);
+    await namespace.tryRun('timeout', '--signal=INT', '40', 'bash', '-ec', commands);
     await namespace.shell(commands);
     await renewAllCertificates(namespace);
     await expectNewConnections();
