@@ -85,7 +85,9 @@ zk-entrypoint/{{ $side }}-ca-step: {{ int . | quote }}
 {{- else if and $isReplacing (not $ca.new) }}
 {{ $path }}.stage is {{ $ca.stage }}, but there is no earlier CA to replace: raise {{ $path }}.generation
 {{- else if and $isReplacing $root.Values.tls.trustBundle.configMapName }}
-tls.trustBundle would keep the members from trusting the new CA: use tls.client.trustBundle or tls.quorum.trustBundle instead
+tls.trustBundle would keep the members from trusting only the new CA: clear tls.trustBundle.configMapName first
+{{- else if and $isReplacing (get $root.Values.tls .side).trustBundle.configMapName }}
+tls.{{ .side }}.trustBundle would keep the members from trusting only the new CA: clear tls.{{ .side }}.trustBundle.configMapName first
 {{- else if $ca.isUsed }}
 {{- $step := int $ca.step }}
 {{- $annotation := printf "zk-entrypoint/%s-ca-step" .side }}
@@ -113,7 +115,7 @@ not every pod of {{ $set }} has the previous stage of {{ $path }} yet: repeat th
 the Secret {{ $authority }}{{ $ca.old }} no longer has the CA that the applications trust, so it cannot vouch for a new one: see docs/security.md#save-and-restore-the-cas
 {{- end }}
 {{- else if and $read.cross (ne (get $read.cross "tls.key") (get $read.new "tls.key")) }}
-the Secret {{ $authority }}{{ $ca.new }} must have the key of {{ $authority }}{{ $ca.cross }}: delete it if it exists, and copy the key as in docs/security.md#replace-the-clients-ca
+the Secret {{ $authority }}{{ $ca.new }} must have the key of {{ $authority }}{{ $ca.cross }}. If applications already have certificates from it, go on to the stage done. Otherwise, delete it if it exists, and copy the key as in docs/security.md#replace-the-clients-ca
 {{- end }}
 {{- end }}
 {{- end }}

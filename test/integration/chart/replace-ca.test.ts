@@ -134,6 +134,8 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
     ['clientsCa 1 trust', 'replicaCount=3', 'no earlier CA'],
     ['clientsCa 2 create', 'tls.certManager.issuerRef.name=mine', 'does not create this CA'],
     ['quorumCa 2 trust', 'tls.trustBundle.configMapName=all', 'tls.trustBundle would keep'],
+    ['quorumCa 2 trust', 'tls.quorum.trustBundle.configMapName=old', 'tls.quorum.trustBundle would keep'],
+    ['clientsCa 2 create', 'tls.client.trustBundle.configMapName=old', 'tls.client.trustBundle would keep'],
   ])('refuses %s with %s', async (step, flag, message) => {
     await expect(render(step, `--set=${flag}`)).rejects.toThrow(message);
   });

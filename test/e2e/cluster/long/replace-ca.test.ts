@@ -67,6 +67,11 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
     await expectNewConnections();
   };
   await runStep(create);
+  // Restoring the CAs in between must keep the key that the next step copies.
+  const readCrossKey = async () => (await readTlsSecret(namespace, 'zk-clients-ca-2-cross')).key;
+  const crossKey = await readCrossKey();
+  for (const commands of readSteps('Save and restore the CAs')) await namespace.shell(commands);
+  expect(await readCrossKey()).toBe(crossKey);
   await expectRefusal(issue, 'would skip a stage');
   await runStep(trust);
   await runStep(issue);
