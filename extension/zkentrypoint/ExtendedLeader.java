@@ -42,6 +42,7 @@ final class ExtendedLeader extends Leader {
     // The leader's own thread calls this method too.
     if (!(Thread.currentThread() instanceof LearnerHandler)) return;
     server.lease.addLearner(id, (LearnerHandler) Thread.currentThread());
+    if (server.isOutstanding(learner.getLastZxid())) pacer.recordLearnerAhead(learner.getLastZxid());
     server.database.logSync.prepare(learner.getLastZxid());
   }
 

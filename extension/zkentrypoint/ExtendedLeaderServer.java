@@ -9,6 +9,7 @@ import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import org.apache.zookeeper.server.util.ZxidUtils;
 import zkentrypoint.WaitingRequests.Sender;
 
 /**
@@ -34,6 +35,12 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer {
 
   void recordCommit(long zxid) {
     committedZxid = zxid;
+  }
+
+  /** True for a transaction that this leader has proposed, but not committed. */
+  boolean isOutstanding(long zxid) {
+    long startOfEpoch = ZxidUtils.makeZxid(ZxidUtils.getEpochFromZxid(getZxid()), 0);
+    return zxid > Math.max(startOfEpoch, committedZxid) && zxid <= getZxid();
   }
 
   /** ZooKeeper's method sets the zxid, deletes ephemeral znodes that have no session, and writes a snapshot. */

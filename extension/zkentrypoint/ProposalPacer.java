@@ -1,5 +1,6 @@
 package zkentrypoint;
 
+import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
  * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
  *
- * <p>Threads: only the PrepRequestProcessor.
+ * <p>Threads: the LearnerHandlers call {@link #recordLearnerAhead}, and the PrepRequestProcessor everything else.
  */
 final class ProposalPacer {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalPacer.class);
@@ -18,11 +19,16 @@ final class ProposalPacer {
   /** The leader's log queue holds the request and the packet of each transaction too. */
   private static final int LOG_COPIES = 2;
   private static final int PACKET_OVERHEAD_BYTES = 64;
+  /** Caps syncLimit and initLimit wherever writes wait for them. The tutorial's syncLimit is over an hour. */
+  private static final long MAX_STALL_MS = 20_000;
 
   private final ExtendedLeader leader;
   private final ExtendedPeer peer;
   private final LogBacklog log;
   private long uncheckedBytes;
+  /** The transaction whose commit a learner waits for, and since when. Guarded by the monitor of this object. */
+  private long awaitedZxid;
+  private long awaitedSinceMs;
 
   ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
     this.leader = leader;
@@ -37,7 +43,7 @@ final class ProposalPacer {
   void waitForRoom() {
     waitForLog();
     if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
-    // At this rate, a learner that reads nothing reaches the limit when ZooKeeper would drop it too.
+    // At this rate, a learner that reads nothing reaches the limit when its timeout has passed.
     double share = (double) uncheckedBytes / (MAX_BYTES - SLOWING_BYTES);
     uncheckedBytes = 0;
     for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
@@ -50,10 +56,30 @@ final class ProposalPacer {
     uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
   }
 
+  /**
+   * A learner that has logged an outstanding transaction stays away until it commits (TrackedDatabase.truncateLog). If
+   * this leader's log hangs, that may take the learner's own acknowledgement, so the others must elect a new leader.
+   */
+  synchronized void recordLearnerAhead(long zxid) {
+    long nowMs = Time.currentElapsedTime();
+    if (!leader.server.isOutstanding(awaitedZxid)) {
+      awaitedZxid = zxid;
+      awaitedSinceMs = nowMs;
+    } else if (nowMs - awaitedSinceMs > getStallLimitMs()) {
+      LOG.warn("This leader gives way, because it cannot commit the transaction 0x{}", Long.toHexString(awaitedZxid));
+      awaitedSinceMs = nowMs;
+      peer.stepDown.start();
+    }
+  }
+
+  private long getStallLimitMs() {
+    return Math.min(peer.getSyncLimitMs(), MAX_STALL_MS);
+  }
+
   /** No write commits during this wait, so a leader whose log hangs gives way if the others can do without it. */
   private void waitForLog() {
     for (long waitedMs = 0; log.isFull() && leader.server.isRunning(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
-      if (waitedMs > peer.getSyncLimitMs() && !leader.getLearners().isEmpty() && !leader.server.lease.isLeaderNeeded()) {
+      if (waitedMs > getStallLimitMs() && !leader.getLearners().isEmpty() && !leader.server.lease.isLeaderNeeded()) {
         LOG.warn("This leader gives way, because its transaction log has stalled");
         peer.stepDown.disconnectLearners();
         waitedMs = 0;
@@ -62,7 +88,7 @@ final class ProposalPacer {
     }
   }
 
-  /** Returns the longest timeout in milliseconds that ZooKeeper gives any of the slow learners, or 0 if there is none. */
+  /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */
   private long checkLearners() {
     long timeoutMs = 0;
     for (LearnerHandler learner : leader.getLearners()) {
@@ -80,6 +106,6 @@ final class ProposalPacer {
         timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());
       }
     }
-    return timeoutMs;
+    return Math.min(timeoutMs, MAX_STALL_MS);
   }
 }

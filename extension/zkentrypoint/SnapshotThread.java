@@ -3,6 +3,7 @@ package zkentrypoint;
 import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -17,16 +18,18 @@ final class SnapshotThread {
   private SnapshotThread() {}
 
   /** After an exception, ZooKeeper reloads its data into another tree (ZooKeeperServer.shutdown). */
-  static void waitForEnd() throws InterruptedIOException {
+  static void waitForEnd(QuorumPeer peer) throws InterruptedIOException {
     Thread[] threads = new Thread[2 * Thread.activeCount()];
     int count = Thread.enumerate(threads);
     for (int index = 0; index < count; index++) {
-      if (threads[index].getName().equals(NAME)) waitFor(threads[index]);
+      if (threads[index].getName().equals(NAME)) waitFor(threads[index], peer);
     }
   }
 
-  private static void waitFor(Thread thread) throws InterruptedIOException {
+  private static void waitFor(Thread thread, QuorumPeer peer) throws InterruptedIOException {
     LoggerFactory.getLogger(SnapshotThread.class).info("Waiting for the snapshot in progress before the election");
+    // A leader gets here in Leader.shutdown, which disconnects the learners last. They can elect another meanwhile.
+    if (peer.leader != null) ((ExtendedPeer) peer).stepDown.start();
     try {
       while (thread.isAlive() && !isBlockedByCaller(thread)) thread.join(CHECK_INTERVAL_MS);
     } catch (InterruptedException error) {

@@ -9,10 +9,10 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.Vote;
 
 /**
- * Ends this server's leadership at the supervisor's request, and keeps a server that should not lead from winning.
+ * Ends this server's leadership, and keeps a server that should not lead from winning.
  *
- * <p>Threads: {@link #disconnectLearners} runs in a thread of its own, and any thread may call {@link #yieldsTies}.
- * The QuorumPeer calls the other methods, and alone uses the fields that are not volatile.
+ * <p>Threads: any thread may call {@link #start}, {@link #disconnectLearners} and {@link #yieldsTies}. The QuorumPeer
+ * calls the other methods, and alone uses the fields that are not volatile.
  */
 final class StepDown {
   private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
@@ -20,7 +20,7 @@ final class StepDown {
   private static final long STAND_ASIDE_MS = 3_000;
 
   private final QuorumPeer peer;
-  /** The leader that the supervisor has asked to give way. */
+  /** The leader that has been asked to give way. */
   private volatile Leader dismissed;
   private volatile boolean yieldsTies;
   private long votesAgainAtMs = Time.currentElapsedTime();
@@ -38,6 +38,10 @@ final class StepDown {
    */
   boolean yieldsTies() {
     return yieldsTies;
+  }
+
+  void start() {
+    Daemons.start("StepDown", this::disconnectLearners);
   }
 
   /**

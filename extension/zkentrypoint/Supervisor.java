@@ -43,7 +43,7 @@ final class Supervisor {
 
   private static void handleInput(String line, StepDown stepDown) {
     if (line.equals("step-down")) {
-      Daemons.start("StepDown", stepDown::disconnectLearners);
+      stepDown.start();
     } else {
       ANSWERS.add(line);
     }

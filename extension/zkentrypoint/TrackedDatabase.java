@@ -54,6 +54,8 @@ final class TrackedDatabase extends BoundedDatabase {
   private volatile LoggedTransactions logged = new LoggedTransactions();
   /** The CommitProcessor sets it, and the QuorumPeer clears it before an election. */
   private volatile Thread commitThread;
+  /** This server's last zxid when it last left a leader to wait for a commit. Only the QuorumPeer uses it. */
+  private long waitingAtZxid = -1;
   /**
    * Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. A sync takes it
    * while it holds logLock, so its holder must not wait for that.
@@ -143,11 +145,16 @@ final class TrackedDatabase extends BoundedDatabase {
   /** Changes nothing. After each of the exceptions, the server leaves its leader. */
   @Override
   public boolean truncateLog(long zxid) throws IOException {
-    if (!Supervisor.allowsTruncation(zxid, peer)) {
+    long lastZxid = getDataTreeLastProcessedZxid();
+    // A leader discards nothing of its own epoch, and may be counting on this server's acknowledgement of it.
+    boolean mustWait = ZxidUtils.getEpochFromZxid(lastZxid) == peer.getAcceptedEpoch();
+    // The supervisor keeps a copy for each question, and each copy displaces an older one.
+    boolean isRetry = mustWait && lastZxid == waitingAtZxid;
+    if (!isRetry && !Supervisor.allowsTruncation(zxid, peer)) {
       throw new IOException("The leader lacks committed transactions of this server");
     }
-    // A leader discards nothing of its own epoch, and may be counting on this server's acknowledgement of it.
-    if (ZxidUtils.getEpochFromZxid(getDataTreeLastProcessedZxid()) == peer.getAcceptedEpoch()) {
+    if (mustWait) {
+      waitingAtZxid = lastZxid;
       throw new IOException("Leaving the leader until it has committed the transactions that this server has logged");
     }
     truncation.request(zxid);
@@ -230,14 +237,17 @@ final class TrackedDatabase extends BoundedDatabase {
   @Override
   public long fastForwardDataBase() throws IOException {
     boolean knowsUnapplied = isInitialized() && waitForCommitThread();
-    if (!knowsUnapplied || logged.hasUnapplied()) SnapshotThread.waitForEnd();
-    if (!knowsUnapplied) return super.fastForwardDataBase();
+    if (!knowsUnapplied) {
+      SnapshotThread.waitForEnd(peer);
+      return super.fastForwardDataBase();
+    }
     List<Request> requests;
     synchronized (appendLock) {
       // This server may vote only with what it has on disk.
       if (logged.hasUnapplied()) commit();
       requests = logged.listUnapplied();
     }
+    if (!requests.isEmpty()) SnapshotThread.waitForEnd(peer);
     for (Request request : requests) {
       if (request.getHdr().getZxid() > getDataTreeLastProcessedZxid()) applyLogged(request);
     }

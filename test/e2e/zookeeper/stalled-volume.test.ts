@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { cutPower } from '../../support/local-ensemble/member-actions.ts';
+import { cutPower, listMemberLogs } from '../../support/local-ensemble/member-actions.ts';
 import { findMissingWrites } from '../../support/local-ensemble/writer.ts';
 import { countFailures, PipeliningClient } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
@@ -116,5 +117,77 @@ it.runIf(hasExtension)(
     expect(countFailures(await replies)).toBe(0);
     await waitForServingMembers(slow);
     expect(leader.readLog()).not.toMatch(/Disconnecting the member/);
+  },
+);
+
+it.runIf(hasExtension)(
+  'a leader with a hung volume gives way if a write lacks only the acknowledgement of a restarted follower',
+  async () => {
+    const ensemble = await startHangableMembers(3, { pathPrefix: 'datalog/version-2/log' });
+    const leader = await ensemble.leader();
+    const [healthy, restarted] = ensemble.members.filter((member) => member !== leader) as [
+      LocalMember,
+      LocalMember,
+    ];
+    const client = await open(healthy);
+    await client.send(request.create('/first'));
+    const isLogged = (path: string) => () =>
+      listMemberLogs(restarted).some((file) => readFileSync(file).includes(path));
+    await expect.poll(isLogged('/first')).toBe(true);
+    await sleep(500);
+    const [recoverLeader, recoverFollower] = [hangVolume(leader), hangVolume(restarted)];
+    onTestFinished(recoverLeader);
+    void client.send(request.create('/pending'));
+    await expect.poll(isLogged('/pending')).toBe(true);
+    await cutPower(restarted);
+    recoverFollower();
+    restarted.start();
+    await waitForServingMembers(restarted);
+    expect(await (await open(restarted)).send(request.exists('/pending'))).toMatchObject({ error: 0 });
+    expect(restarted.readLog().match(/the leader lacks the transactions/g)?.length ?? 0).toBeLessThan(2);
+  },
+);
+
+it.runIf(hasExtension)(
+  'a leader that has stopped does not keep its followers while its snapshot hangs',
+  async () => {
+    const ensemble = await startHangableMembers(3, {
+      pathPrefix: 'data/version-2/snapshot',
+      // A leader stops when the zxids of its epoch run out, here after 500 writes.
+      env: { ZK_EXTRA_CONFIG: `snapCount=100\ntestingonly.initialZxid=${2 ** 32 - 500}` },
+    });
+    const leader = await ensemble.leader();
+    const followers = ensemble.members.filter((member) => member !== leader);
+    const client = await open(leader);
+    await client.send(request.create('/written'));
+    onTestFinished(hangVolume(leader));
+    await client.sendMany(300, request.setData('/written', 'x'));
+    // The leader waits for its snapshot only if it has uncommitted transactions.
+    const pids = followers.map((member) => member.jvmPid() as number);
+    for (const pid of pids) process.kill(pid, 'SIGSTOP');
+    try {
+      void client.sendMany(300, request.setData('/written', 'y'));
+      await waitForMemberLog(leader, 'Waiting for the snapshot in progress');
+    } finally {
+      for (const pid of pids) process.kill(pid, 'SIGCONT');
+    }
+    const query = () => Promise.all(followers.map((member) => member.querySrvr()));
+    await expect.poll(query).toContainEqual(expect.objectContaining({ mode: 'leader' }));
+  },
+);
+
+it.runIf(hasExtension)(
+  "a paused follower does not hold up large writes for the tutorial's syncLimit",
+  async () => {
+    const ensemble = await startHangableMembers(3, { env: { ZK_SYNC_LIMIT: '2000' } });
+    const leader = await ensemble.leader();
+    const client = await open(leader);
+    await client.send(request.create('/written'));
+    const pid = ensemble.members.find((member) => member !== leader)?.jvmPid() as number;
+    process.kill(pid, 'SIGSTOP');
+    onTestFinished(() => void process.kill(pid, 'SIGCONT'));
+    const replies = client.sendMany(200, GREEDY_REQUESTS.largeWrite);
+    await waitForMemberLog(leader, 'Disconnecting the member');
+    expect(countFailures(await replies)).toBe(0);
   },
 );
