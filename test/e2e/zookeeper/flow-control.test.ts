@@ -150,14 +150,18 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
     }));
 
   it('ends the session of a client that leaves without waiting for its replies', async () => {
-    const [leaving, other] = await Promise.all([open(), open()]);
-    await leaving.send(request.create('/leaving', '', 1));
-    void leaving.sendMany(50, request.getData('/small'));
-    void leaving.send(CLOSE_SESSION);
-    leaving.connection.socket.end();
-    await expect
-      .poll(async () => (await other.send(request.exists('/leaving'))).error, { timeout: 60_000 })
-      .toBe(-101);
+    const other = await open();
+    // The server may notice the end of the input first, or that it cannot send a reply.
+    for (let round = 0; round < 30; round++) {
+      const leaving = await open();
+      await leaving.send(request.create('/leaving', '', 1));
+      void leaving.sendMany(50, request.getData('/small'));
+      void leaving.send(CLOSE_SESSION);
+      leaving.connection.socket.end();
+      await expect
+        .poll(async () => (await other.send(request.exists('/leaving'))).error, { timeout: 60_000 })
+        .toBe(-101);
+    }
   });
 
   if (isLongTestRun)

@@ -32,6 +32,8 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
   private volatile NettyServerCnxn connection;
   private Flow flow;
   private boolean isPaused;
+  /** Set while ZooKeeper's handler has a request, and so cannot take another. */
+  private boolean isSubmitting;
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
@@ -73,8 +75,10 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
   @Override
   public void submit(ByteBuffer request) {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, request.remaining());
+    isSubmitting = true;
     context.fireChannelRead(Unpooled.wrappedBuffer(length));
     context.fireChannelRead(Unpooled.wrappedBuffer(request));
+    isSubmitting = false;
   }
 
   /** The flow stops reading by itself once ZooKeeper takes no requests, so ZooKeeper's handler must not do that too. */
@@ -108,11 +112,21 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (flow != null) {
-      if (!connection.isStale()) closeOnError(flow::end);
-      flow.close();
-    }
+    endInput();
     context.fireChannelInactive();
+  }
+
+  /** ZooKeeper's handler closes the connection. A reply to a TLS client that has left can fail before its input ends. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    endInput();
+    context.fireExceptionCaught(cause);
+  }
+
+  private void endInput() {
+    if (flow == null) return;
+    if (!connection.isStale() && !isSubmitting) closeOnError(flow::end);
+    flow.close();
   }
 
   private interface Step {
