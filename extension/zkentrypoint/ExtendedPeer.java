@@ -54,6 +54,18 @@ final class ExtendedPeer extends QuorumPeer {
     super.setLeader(newLeader);
   }
 
+  /**
+   * The rest of Leader.shutdown can wait for a slow volume. If this server still claimed to lead meanwhile, its followers
+   * could keep sending each other back to it (FastLeaderElection.checkLeader).
+   */
+  @Override
+  public void closeAllConnections() {
+    super.closeAllConnections();
+    synchronized (this) {
+      if (leader != null && !isReconfigStateChange()) setPeerState(ServerState.LOOKING);
+    }
+  }
+
   @Override
   public void setZabState(ZabState state) {
     if (state == ZabState.BROADCAST) {

@@ -168,11 +168,17 @@ it.runIf(hasExtension)(
     try {
       void client.sendMany(300, request.setData('/written', 'y'));
       await waitForMemberLog(leader, 'Waiting for the snapshot in progress');
+      // Followers that notice at different times must not keep sending each other back to that leader.
+      process.kill(pids[0] as number, 'SIGCONT');
+      await expect.poll(() => followers[0]?.querySrvr()).toMatchObject({ cause: 'no-quorum' });
+      await sleep(500);
     } finally {
       for (const pid of pids) process.kill(pid, 'SIGCONT');
     }
     const query = () => Promise.all(followers.map((member) => member.querySrvr()));
     await expect.poll(query).toContainEqual(expect.objectContaining({ mode: 'leader' }));
+    for (const follower of followers)
+      expect(follower.readLog().match(/Peer state changed: following$/gm)?.length).toBeLessThan(6);
   },
 );
 
