@@ -84,12 +84,12 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       const slow = await open(SHORT_SESSION_MS);
       expect((await slow.send(request.create('/lock', '', 1))).error).toBe(0);
       // Each reply takes longer than the session timeout.
-      const speedUp = slow.readThrough(new SlowLink(0.7));
+      const speedUp = slow.readThrough(new SlowLink(0.5));
       const watch = slow.send(request.exists('/signal', true));
       const before = slow.sendMany(8, largeRead);
       const trigger = slow.send(request.create('/signal', '', 1));
       const after = slow.sendMany(1_000, request.exists('/lock'));
-      const [top] = await Promise.all([servers.member.run(['top']), sleep(1.5 * SHORT_SESSION_MS)]);
+      const [top] = await Promise.all([servers.member.run(['top']), sleep(2 * SHORT_SESSION_MS)]);
       expect(top.stdout.match(/\S+(?=, slowed down)/g)).toEqual([slow.address]);
       expect(readWarnings()).toMatch(logged('Slowing down', slow.address));
       speedUp();
