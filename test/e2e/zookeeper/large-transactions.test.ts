@@ -70,7 +70,7 @@ async function expectSameDataWithoutExtension(members: readonly LocalMember[]): 
     expect(member.readLog()).not.toMatch(/Unreasonable length|digests? (are )?not match/i);
 }
 
-describe.runIf(hasExtension).each([1, 3])('an ensemble of %i', (size) => {
+describe.runIf(hasExtension).each([3, 1])('an ensemble of %i', (size) => {
   it('ends sessions with more ephemeral paths than a transaction holds, without an election', async () => {
     const { members, entry } = await start(size, extended);
     const elections = await countElections(members);
