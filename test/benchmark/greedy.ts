@@ -1,4 +1,5 @@
 /** Measures how long a polite client waits beside each kind of greedy one, on members with a heap of 128 MiB. */
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createGreedyData, GREEDY_REQUESTS } from '../support/greedy-requests.ts';
 import { countFailures, type Endpoint, PipeliningClient, type Reply } from '../support/pipelining-client.ts';
@@ -37,7 +38,16 @@ const LOADS: Readonly<Record<string, Load>> = {
   },
   '3,000 writes of 400 kB': {
     clients: 1,
-    run: (client) => client.sendMany(3_000, GREEDY_REQUESTS.largeWrite),
+    // Node.js would encrypt all queued writes in one step, which stalls the polite client in the same process.
+    async run(client) {
+      const { socket } = client.connection;
+      const replies: Promise<Reply>[] = [];
+      while (replies.length < 3_000) {
+        replies.push(client.send(GREEDY_REQUESTS.largeWrite));
+        if (socket.writableNeedDrain) await Promise.race([once(socket, 'drain'), client.connection.closed]);
+      }
+      return Promise.all(replies);
+    },
   },
 };
 
