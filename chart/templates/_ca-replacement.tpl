@@ -85,9 +85,9 @@ zk-entrypoint/{{ $side }}-ca-step: {{ int . | quote }}
 {{- else if and $isReplacing (not $ca.new) }}
 {{ $path }}.stage is {{ $ca.stage }}, but there is no earlier CA to replace: raise {{ $path }}.generation
 {{- else if and $isReplacing $root.Values.tls.trustBundle.configMapName }}
-tls.trustBundle would keep the members from trusting only the new CA: clear tls.trustBundle.configMapName first
+tls.trustBundle would keep the members from trusting only the new CA: clear tls.trustBundle.configMapName first. If the bundle has other CAs, move their clients to certificates from the chart before that
 {{- else if and $isReplacing (get $root.Values.tls .side).trustBundle.configMapName }}
-tls.{{ .side }}.trustBundle would keep the members from trusting only the new CA: clear tls.{{ .side }}.trustBundle.configMapName first
+tls.{{ .side }}.trustBundle would keep the members from trusting only the new CA: clear tls.{{ .side }}.trustBundle.configMapName first. If the bundle has other CAs, move their clients to certificates from the chart before that
 {{- else if $ca.isUsed }}
 {{- $step := int $ca.step }}
 {{- $annotation := printf "zk-entrypoint/%s-ca-step" .side }}
