@@ -14,7 +14,7 @@ import {
 } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
-import { getClientAddress } from '../../support/session-swarm.ts';
+import { getClientAddress, PacketConnection } from '../../support/session-swarm.ts';
 import { hasExtension, readCounter } from '../../support/tls-server.ts';
 import { int, text } from '../../support/transactions.ts';
 
@@ -213,6 +213,29 @@ describe.runIf(hasExtension)('a Netty server', () => {
     for (let index = 0; index < 50; index += 1)
       expect((await client.send(request.create(`/${String(index).padEnd(500, 'x')}`))).error).toBe(0);
     expect((await client.send(request.getChildren('/'))).error).toBe(CONNECTION_LOSS);
+  });
+
+  it('carries out no write that follows one which ZooKeeper has rejected as too large', async () => {
+    const launch = createEntrypointLaunch({
+      ZK_EXTRA_CONFIG: 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+      SERVER_JVMFLAGS: '-Dzookeeper.largeRequestThreshold=1000 -Dzookeeper.largeRequestMaxBytes=2000',
+    });
+    const ensemble = await startMembers({ size: 1, launch });
+    onTestFinished(() => ensemble.close());
+    const [{ host, port }] = ensemble.members;
+    const client = new PacketConnection({ host, port }, undefined);
+    await client.openSession(30_000);
+    // A server that went on would take the xid for a length. This one is invalid, so it would skip to the next write.
+    const firstXid = 2_000_000;
+    const writes = [request.create('/first', 'x'.repeat(3_000)), request.create('/second')];
+    const frames = writes.map(({ type, body }, index) =>
+      text(Buffer.concat([int(firstXid + index), int(type), body])),
+    );
+    client.socket.write(Buffer.concat(frames));
+    await client.closed;
+    const other = await PipeliningClient.open({ host, port });
+    onTestFinished(() => other.close());
+    expect((await other.send(request.exists('/second'))).error).toBe(-101);
   });
 
   it('sends 50 MB of pipelined reads without the extension, as plain ZooKeeper does', async () => {

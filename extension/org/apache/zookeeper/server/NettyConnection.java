@@ -76,9 +76,14 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
   public void submit(ByteBuffer request) {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, request.remaining());
     isSubmitting = true;
-    context.fireChannelRead(Unpooled.wrappedBuffer(length));
-    context.fireChannelRead(Unpooled.wrappedBuffer(request));
+    passUnlessClosed(length);
+    passUnlessClosed(request);
     isSubmitting = false;
+  }
+
+  /** ZooKeeper closes the connection if it rejects a request, but 3.8 would still carry out the next one. */
+  private void passUnlessClosed(ByteBuffer bytes) {
+    if (!connection.isStale()) context.fireChannelRead(Unpooled.wrappedBuffer(bytes));
   }
 
   /** The flow stops reading by itself once ZooKeeper takes no requests, so ZooKeeper's handler must not do that too. */
