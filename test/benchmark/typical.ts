@@ -15,8 +15,9 @@ const SESSIONS = 48;
 const WRITE_SHARE = 0.1;
 const DATA = 'x'.repeat(200);
 /** After half as many turns, the JVM's compiler still takes almost half of the CPU time. */
-const WARM_UP_TURNS = 40;
-const TURN_MS = 2_000;
+const WARM_UP_TURNS = 160;
+/** The speed of a virtual machine drifts within seconds. Many short turns expose both sides to the same drift. */
+const TURN_MS = 500;
 const OP = { create: 1, getData: 4, setData: 5 };
 
 /** Sends requests until `endMs`, and adds their latencies to the list. */
@@ -34,7 +35,7 @@ export async function measureTypicalLoad(setup: Setup, flags: BenchFlags): Promi
     const contenders = names.map(
       (name) => (tls: TlsSetup) => listContenders(setup, tls, flags.variables)[name],
     );
-    const [ours = [], plain = []] = await measureInTurns(contenders, flags.rounds ?? setup.scaleRounds(9));
+    const [ours = [], plain = []] = await measureInTurns(contenders, flags.rounds ?? setup.scaleRounds(99));
     const compare = (key: keyof Turn) =>
       compareSamples(
         ours.map((turn) => turn[key]),
