@@ -34,8 +34,8 @@ export const fullVolumesFault: Fault = {
       const isReady = (await cluster.waitUntilAllReady(Date.now())) !== undefined;
       // The automatic repair would hide a refusal.
       for (const [index, member] of members.entries()) {
-        const [line] =
-          /.*ZK-VOLUME-0(04|05|07|10|51|54|72).*/.exec(member.readLog().slice(logOffsets[index])) ?? [];
+        const lines = member.readLog().slice(logOffsets[index]).split('\n');
+        const line = lines.find((text) => /ZK-VOLUME-0(04|05|07|10|51|54|72)/.test(text));
         if (line) cluster.violations.push({ guarantee: 'refused', text: `${member.name}: ${line}` });
       }
       if (isReady) await deleteFiller(cluster.addresses, count);
