@@ -1,10 +1,9 @@
 /** Runs the real job.sh against members on this machine, through a stand-in for kubectl. */
 import { mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { execa } from 'execa';
 import type { LocalEnsemble } from './local-ensemble/ensemble.ts';
 import type { Launcher } from './local-ensemble/launch.ts';
-import { writeShellScript } from './run-program.ts';
+import { runWithMergedOutput, writeShellScript } from './run-program.ts';
 
 const JOB_PATH = join(import.meta.dirname, '../../image/kubernetes/components/backup/job.sh');
 
@@ -46,15 +45,7 @@ export function createBackupJob(
       KEEP: '7',
       ...variables,
     };
-    const options = {
-      env,
-      extendEnv: false,
-      reject: false,
-      all: true,
-      stdin: 'ignore',
-      timeout: 300_000,
-    } as const;
-    const { exitCode, all: output } = await execa('sh', args, options);
+    const { exitCode, output } = await runWithMergedOutput(['sh', ...args], env);
     return { exitCode, output, files: readdirSync(archiveDir).toSorted() };
   };
   return {

@@ -25,6 +25,23 @@ export function writeShellScript(path: string, script: string): string {
 }
 
 /**
+ * Runs a command with only these variables, and returns its output as a terminal would show it. Both streams share one
+ * pipe, because two pipes can be read in either order.
+ */
+export async function runWithMergedOutput(command: readonly string[], env: Options['env'], cwd = '.') {
+  const options = {
+    cwd,
+    env: { ...env },
+    extendEnv: false,
+    reject: false,
+    stdin: 'ignore',
+    timeout: 300_000,
+  } as const;
+  const { exitCode, stdout } = await execa('sh', ['-c', 'exec "$@" 2>&1', 'sh', ...command], options);
+  return { exitCode, output: stdout, lastLine: stdout.split('\n').at(-1) };
+}
+
+/**
  * Creates a fake ZooKeeper distribution of empty jar files. zk-entrypoint needs only their names to generate
  * the configuration.
  */

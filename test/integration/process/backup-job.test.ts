@@ -2,10 +2,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { fetchToolOrSkip } from '../../support/helm.ts';
-import { writeShellScript } from '../../support/run-program.ts';
+import { runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
 const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
 const ARCHIVE_BYTES = 10_000_000;
@@ -41,8 +40,7 @@ function createJob() {
       KEEP: '7',
       ...variables,
     };
-    const options = { env, extendEnv: false, reject: false, all: true, timeout: 300_000 } as const;
-    const { exitCode, all: output } = await execa('sh', [script, 'backup', 'zk-0', 'zk-1'], options);
+    const { exitCode, output } = await runWithMergedOutput(['sh', script, 'backup', 'zk-0', 'zk-1'], env);
     return { exitCode, output, files: readdirSync(archiveDir) };
   };
   return { directory, archiveDir, run };

@@ -1,8 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
+import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
 const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
 
@@ -37,18 +36,20 @@ function startRestoreJob(variables: Readonly<Record<string, string>>) {
     RESTORE_FROM: 'zk.tar',
     ...variables,
   };
-  const options = { env, extendEnv: false, reject: false, all: true, timeout: 120_000 } as const;
-  return execa('sh', [JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], options);
+  return runWithMergedOutput(['sh', JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], env);
 }
 
 async function runRestoreJob(variables: Readonly<Record<string, string>>) {
-  const { exitCode, all } = await startRestoreJob(variables);
-  return { exitCode, lastLine: all.split('\n').at(-1) };
+  const { exitCode, lastLine } = await startRestoreJob(variables);
+  return { exitCode, lastLine };
 }
 
 it('the restore job shows a refusal of the API server while it waits', async () => {
   const DENIAL = 'Error from server (Forbidden): pods "zk-0" is forbidden';
-  expect(await startRestoreJob({ DENIAL })).toMatchObject({ exitCode: 0, stderr: DENIAL });
+  expect(await startRestoreJob({ DENIAL })).toMatchObject({
+    exitCode: 0,
+    output: expect.stringContaining(DENIAL),
+  });
 });
 
 it('the restore job succeeds if a member stops waiting for its upload after other members have restored the archive', async () => {

@@ -1,8 +1,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
+import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -64,9 +63,12 @@ async function runInCheckout(command: string, programs: Record<string, string | 
     if (script !== null) writeShellScript(join(cwd, path), script);
   writeShellScript(join(cwd, 'path/node'), `exec ${process.execPath} "$@"`);
   const PATH = `${join(cwd, 'path')}:/usr/bin:/bin`;
-  const options = { cwd, env: { PATH, ...env }, extendEnv: false, reject: false, all: true } as const;
-  const { exitCode, all } = await execa('bash', command.split(' '), options);
-  return { passed: exitCode === 0, output: all, lastLine: all.split('\n').at(-1) };
+  const { exitCode, ...run } = await runWithMergedOutput(
+    ['bash', ...command.split(' ')],
+    { PATH, ...env },
+    cwd,
+  );
+  return { passed: exitCode === 0, ...run };
 }
 
 describe('scripts/test', () => {
