@@ -64,10 +64,10 @@ export function describeJoinFailures(
   const syncFinding = createFinding('ZK-PEER-017', {
     subject: 'the sync from the leader',
     problem: `it has failed ${syncCount} times, last with ${lastSyncError}`,
-    remedy: "look for the cause in the leader's log, and raise ZK_INIT_LIMIT if the sync takes too long",
+    remedy: lastSyncError?.includes('Unreasonable length')
+      ? 'apply the fix for ZK-PEER-022'
+      : "look for the cause in the leader's log, and raise ZK_INIT_LIMIT if the sync takes too long",
   });
-  // An oversized record has its own finding (repeated-elections.ts).
-  const isSyncFailing = syncCount >= MIN_SYNC_FAILURES && !lastSyncError?.includes('Unreasonable length');
   return [
     ...describeRejection('credentials', (hosts) =>
       createFinding('ZK-LOGIN-008', {
@@ -91,6 +91,6 @@ export function describeJoinFailures(
         remedy: certificateRemedy,
       }),
     ),
-    ...(isSyncFailing ? [syncFinding] : []),
+    ...(syncCount >= MIN_SYNC_FAILURES ? [syncFinding] : []),
   ];
 }

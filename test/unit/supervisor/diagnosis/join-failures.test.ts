@@ -38,7 +38,6 @@ it.each([
     [],
   ],
   ['two failed syncs', reset + eof, []],
-  ['an oversized record', failedSync('java.io.IOException: Unreasonable length = 2264048').repeat(3), []],
   [
     'syncs that fail in several ways',
     reset + eof + reset + eof,
@@ -49,6 +48,19 @@ it.each([
   expect(findings.map(({ problem }) => problem)).toEqual(
     problems.map((pattern) => expect.stringMatching(pattern)),
   );
+});
+
+it.each([
+  ['java.net.SocketTimeoutException: Read timed out', true],
+  ['java.io.IOException: Unreasonable length = 2264048', false],
+])('a sync that keeps failing with %s is reported, and initLimit is suggested: %s', (error, isSuggested) => {
+  const failures = addJoinFailures(NO_JOIN_FAILURES, failedSync(error).repeat(3), 0);
+  expect(
+    describeJoinFailures(failures, PEERS).map(({ code, remedy }) => [
+      code,
+      remedy?.includes('ZK_INIT_LIMIT'),
+    ]),
+  ).toEqual([['ZK-PEER-017', isSuggested]]);
 });
 
 it('a rejection that is not repeated is forgotten', () => {
