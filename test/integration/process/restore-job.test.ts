@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
@@ -25,7 +26,7 @@ case "$*" in
   *' upload') touch "$5" ;;
 esac`;
 
-function startRestoreJob(variables: Readonly<Record<string, string>>) {
+function prepareRestoreJob(variables: Readonly<Record<string, string>>) {
   const directory = createTempDirectory();
   writeShellScript(join(directory, 'kubectl'), FAKE_KUBECTL);
   for (const name of ['zk.tar', 'zk-2026-01-01T031700Z.tar']) writeFileSync(join(directory, name), '');
@@ -36,20 +37,20 @@ function startRestoreJob(variables: Readonly<Record<string, string>>) {
     RESTORE_FROM: 'zk.tar',
     ...variables,
   };
-  return runWithMergedOutput(['sh', JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], env);
+  return { args: [JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], env };
 }
 
 async function runRestoreJob(variables: Readonly<Record<string, string>>) {
-  const { exitCode, lastLine } = await startRestoreJob(variables);
+  const { args, env } = prepareRestoreJob(variables);
+  const { exitCode, lastLine } = await runWithMergedOutput(['sh', ...args], env);
   return { exitCode, lastLine };
 }
 
 it('the restore job shows a refusal of the API server while it waits', async () => {
   const DENIAL = 'Error from server (Forbidden): pods "zk-0" is forbidden';
-  expect(await startRestoreJob({ DENIAL })).toMatchObject({
-    exitCode: 0,
-    output: expect.stringContaining(DENIAL),
-  });
+  const { args, env } = prepareRestoreJob({ DENIAL });
+  const options = { env, extendEnv: false, reject: false, timeout: 120_000 } as const;
+  expect(await execa('sh', args, options)).toMatchObject({ exitCode: 0, stderr: DENIAL });
 });
 
 it('the restore job succeeds if a member stops waiting for its upload after other members have restored the archive', async () => {
