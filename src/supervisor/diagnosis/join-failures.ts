@@ -61,10 +61,12 @@ export function describeJoinFailures(
   };
   const certificateRemedy =
     "check that each member's certificate is valid, names its host, and comes from a CA that all members trust";
+  // A negative length means a corrupt record, which ZK-PEER-022 does not cover.
+  const isRecordTooLarge = /Unreasonable length = \d/.test(lastSyncError ?? '');
   const syncFinding = createFinding('ZK-PEER-017', {
     subject: 'the sync from the leader',
     problem: `it has failed ${syncCount} times, last with ${lastSyncError}`,
-    remedy: lastSyncError?.includes('Unreasonable length')
+    remedy: isRecordTooLarge
       ? 'apply the fix for ZK-PEER-022'
       : "look for the cause in the leader's log, and raise ZK_INIT_LIMIT if the sync takes too long",
   });

@@ -53,6 +53,7 @@ it.each([
 it.each([
   ['java.net.SocketTimeoutException: Read timed out', true],
   ['java.io.IOException: Unreasonable length = 2264048', false],
+  ['java.io.IOException: Unreasonable length = -5', true],
 ])('a sync that keeps failing with %s is reported, and initLimit is suggested: %s', (error, isSuggested) => {
   const failures = addJoinFailures(NO_JOIN_FAILURES, failedSync(error).repeat(3), 0);
   expect(
