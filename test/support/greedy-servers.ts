@@ -6,7 +6,6 @@ import { createGreedyData } from './greedy-requests.ts';
 import { createLocalEnsemble, type LocalEnsemble } from './local-ensemble/ensemble.ts';
 import type { Launcher } from './local-ensemble/launch.ts';
 import type { LocalMember } from './local-ensemble/member.ts';
-import { isLongTestRun } from './long.ts';
 import { type Endpoint, PipeliningClient } from './pipelining-client.ts';
 import { request } from './raw-client.ts';
 import { createEntrypointLaunch, waitForServingMembers } from './real-members.ts';
@@ -17,7 +16,7 @@ const TRANSPORTS = ['NIO', 'Netty', 'TLS'] as const;
 const ROLES = ['standalone', 'leader', 'follower', 'observer'] as const;
 const ENV = { ZK_TICK_TIME: '', ZK_MAX_SESSION_TIMEOUT: '120000', ZK_MAX_CLIENT_CNXNS: '0' };
 
-type Setup = [transport: (typeof TRANSPORTS)[number], role: (typeof ROLES)[number]];
+export type Setup = [transport: (typeof TRANSPORTS)[number], role: (typeof ROLES)[number]];
 type Variables = Readonly<Record<string, string>>;
 type CreateEnsemble = (options: {
   size: number;
@@ -25,12 +24,7 @@ type CreateEnsemble = (options: {
   launch: Launcher;
 }) => Promise<LocalEnsemble>;
 
-/** Returns the sample, or in a long run every combination. */
-export function listSetups(...sample: Setup[]): Setup[] {
-  return isLongTestRun
-    ? TRANSPORTS.flatMap((transport) => ROLES.map((role): Setup => [transport, role]))
-    : sample;
-}
+export const ALL_SETUPS = TRANSPORTS.flatMap((transport) => ROLES.map((role): Setup => [transport, role]));
 
 export type GreedyServers = Awaited<ReturnType<typeof startGreedyServers>>;
 

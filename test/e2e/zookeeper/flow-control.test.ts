@@ -2,7 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
-import { type GreedyServers, listSetups, startGreedyServers } from '../../support/greedy-servers.ts';
+import {
+  ALL_SETUPS,
+  type GreedyServers,
+  type Setup,
+  startGreedyServers,
+} from '../../support/greedy-servers.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import {
@@ -22,7 +27,12 @@ const WRITES = isLongTestRun ? 3_000 : 1_000;
 const SHORT_SESSION_MS = 9_000;
 
 const { largeRead, itemRead, listing, largeWrite } = GREEDY_REQUESTS;
-const SETUPS = listSetups(['NIO', 'follower'], ['TLS', 'standalone']);
+const SETUPS: Setup[] = isLongTestRun
+  ? ALL_SETUPS
+  : [
+      ['NIO', 'follower'],
+      ['TLS', 'standalone'],
+    ];
 
 describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role) => {
   let servers: GreedyServers;

@@ -1,20 +1,22 @@
 /** A burst of large replies over a real, slow link. On loopback, the kernel would take them all at once. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
-import { listSetups, startGreedyServers } from '../../support/greedy-servers.ts';
+import { ALL_SETUPS, type Setup, startGreedyServers } from '../../support/greedy-servers.ts';
 import {
   canFilterPackets,
   createNetworkedEnsemble,
   type NetworkedEnsemble,
 } from '../../support/local-ensemble/networked.ts';
+import { isLongTestRun } from '../../support/long.ts';
 import { countFailures, PipeliningClient } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
 import { hasExtension } from '../../support/tls-server.ts';
 
 const READERS = 500;
+const SETUPS: Setup[] = isLongTestRun ? ALL_SETUPS : [['TLS', 'standalone']];
 
 describe.runIf(hasExtension && canFilterPackets())('over a link of 100 Mbit/s', () => {
-  it.each(listSetups(['TLS', 'standalone']))(
+  it.each(SETUPS)(
     '500 %s clients of a %s read the same 1 MB at once, and a new one gets in',
     async (transport, role) => {
       let ensemble: NetworkedEnsemble | undefined;

@@ -1,12 +1,8 @@
 import { expect } from 'vitest';
 import { eventually, REPOSITORY } from '../cluster-ensemble/cluster.ts';
 import type { Ensemble } from '../cluster-ensemble/ensemble.ts';
-import { isLongTestRun } from '../long.ts';
 
-/**
- * Runs each command of the plugin without the name of the StatefulSet. It must work, or say why it cannot. The commands
- * that replace pods take a minute each, so outside the long run they stop after their checks.
- */
+/** Runs each command of the plugin without the name of the StatefulSet. It must work, or say why it cannot. */
 export async function runEveryCommand(ensemble: Ensemble, { isDynamic = false } = {}): Promise<void> {
   const { namespace } = ensemble;
   const zk = async (line: string, exitCode = 0) => {
@@ -38,24 +34,19 @@ export async function runEveryCommand(ensemble: Ensemble, { isDynamic = false } 
   await namespace.shell(commands.join('\n'));
   expect(await zk('inspect /kept')).toContain('2 znodes');
 
-  if (!isLongTestRun) {
-    for (const line of ['hold zk-1', 'release zk-1', 'restart', 'replace-volume zk-1', 'restore --undo'])
-      await eventually(async () => expect(await zk(`${line} --dry-run`)).toMatch(/dry run/i));
-  } else {
-    await zk('restore --undo');
-    expect(await zk('inspect /kept', 69)).toContain('does not exist');
-    for (const line of [
-      'restore --delete-quarantine',
-      'hold zk-1',
-      'release zk-1',
-      'restart',
-      'replace-volume zk-1',
-    ]) {
-      if (!line.startsWith('release')) await waitUntilHealthy();
-      await zk(line);
-    }
-    await waitUntilHealthy();
+  await zk('restore --undo');
+  expect(await zk('inspect /kept', 69)).toContain('does not exist');
+  for (const line of [
+    'restore --delete-quarantine',
+    'hold zk-1',
+    'release zk-1',
+    'restart',
+    'replace-volume zk-1',
+  ]) {
+    if (!line.startsWith('release')) await waitUntilHealthy();
+    await zk(line);
   }
+  await waitUntilHealthy();
   if (isDynamic) expect(await zk('scale 4')).toContain('zk-3 has joined');
   else expect(await zk('scale 4', 78)).toContain('ZK_MEMBERSHIP=static');
 }

@@ -61,3 +61,11 @@ it.each(['test', 'cluster'])('a release and a manual run include the long tests 
   expect(parse(read(name)).on.workflow_dispatch.inputs.long.default).toBe(true);
   expect(read(name)).toContain("if: github.event_name == 'schedule' || inputs.long");
 });
+
+it('no harness reads the switch for long tests, because `scripts/test --long` looks for it in test files', () => {
+  const tests = join(import.meta.dirname, '../..');
+  const readers = readdirSync(tests, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
+    .filter((path) => readFileSync(join(tests, path), 'utf8').includes('isLongTestRun'));
+  expect(readers).toEqual(['support/long.ts']);
+});
