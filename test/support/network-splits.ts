@@ -51,9 +51,11 @@ const SPLITS_IN_STEPS: Record<string, Scenario['inject']> = {
     ensemble.isolate(roles.leader);
   },
   'a split in which the leader loses one follower after another': async (ensemble, { leader, followers }) => {
+    // The quorum is gone after 1.5 s. If it lasted 3 s, chance would decide whether the leader expires a session of 4 s.
+    const intervalMs = 1_500 / (followers.length / 2);
     for (const follower of followers) {
       ensemble.cut([leader], [follower]);
-      await sleep(1_500);
+      await sleep(intervalMs);
     }
   },
   "a split that begins with the leader's outbound packets": async (ensemble, { leader, followers }) => {
