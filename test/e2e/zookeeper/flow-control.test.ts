@@ -27,6 +27,7 @@ const WRITES = isLongTestRun ? 3_000 : 1_000;
 const SHORT_SESSION_MS = 9_000;
 
 const { largeRead, itemRead, listing, largeWrite } = GREEDY_REQUESTS;
+const readMany = (count: number) => ({ ...request.multi(Array(count).fill(largeRead)), type: 22 });
 const SETUPS: Setup[] = isLongTestRun
   ? ALL_SETUPS
   : [
@@ -93,10 +94,10 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
     besidePoliteClient(async () => {
       const slow = await open(SHORT_SESSION_MS);
       expect((await slow.send(request.create('/lock', '', 1))).error).toBe(0);
-      // Each reply takes longer than the session timeout.
-      const speedUp = slow.readThrough(new SlowLink(0.5));
+      // Each reply takes longer than the session timeout. On a slower link, the socket buffers could hide all progress.
+      const speedUp = slow.readThrough(new SlowLink(2));
       const watch = slow.send(request.exists('/signal', true));
-      const before = slow.sendMany(8, largeRead);
+      const before = slow.sendMany(8, readMany(5));
       const trigger = slow.send(request.create('/signal', '', 1));
       const after = slow.sendMany(1_000, request.exists('/lock'));
       const [top] = await Promise.all([servers.member.run(['top']), sleep(2 * SHORT_SESSION_MS)]);
@@ -154,7 +155,6 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
   it('refuses one read whose reply would exhaust the heap, and keeps the connection', () =>
     besidePoliteClient(async () => {
       const client = await open();
-      const readMany = (count: number) => ({ ...request.multi(Array(count).fill(largeRead)), type: 22 });
       expect((await client.send(readMany(60))).error).toBe(-8);
       expect((await client.send(readMany(5))).bytes).toBeGreaterThan(5_000_000);
     }));
@@ -177,7 +177,9 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
   if (isLongTestRun)
     it('survives an application that leaves while the writes of its many connections wait', () =>
       besidePoliteClient(async () => {
-        const writers = await Promise.all(Array.from({ length: 100 }, () => open()));
+        // A busy server would turn away some of 100 simultaneous TLS handshakes.
+        const writers: PipeliningClient[] = [];
+        while (writers.length < 100) writers.push(await open());
         // During a burst, the kernel enlarges the receive buffers.
         for (const writer of writers) await writer.sendMany(10, largeWrite);
         for (const writer of writers) void writer.sendMany(5, largeWrite);
