@@ -14,8 +14,8 @@ const FAST = { maxWorkers: '100%', setupFiles: 'test/support/seed.ts' } as const
 /** Integration tests that run the built program, a script or Helm. */
 const PROCESS_TESTS = 'test/integration/{process,scripts,chart}/**/*.test.ts';
 const SMOKE_TEST = 'test/e2e/smoke.test.ts';
-/** These drain or turn off nodes, which would disturb any other test. */
-const EXCLUSIVE_TESTS = 'test/e2e/cluster/exclusive/**/*.test.ts';
+/** These drain or turn off nodes, which would disturb any other test, or need all the cores. */
+const EXCLUSIVE_TESTS = 'test/e2e/**/exclusive/**/*.test.ts';
 
 /** The timeouts only catch hangs. They are long, so that a busy machine does not fail a test. */
 const TIMEOUTS = { testTimeout: 1_200_000, hookTimeout: 600_000, expect: { poll: { timeout: 120_000 } } };

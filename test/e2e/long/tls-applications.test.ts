@@ -2,21 +2,9 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { capCpu } from '../../support/cgroups.ts';
 import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
-import { stop } from '../../support/local-ensemble/member-actions.ts';
-import {
-  getTestJavaHome,
-  getTestZooKeeperHome,
-  runProjectScript,
-  waitForServingMembers,
-} from '../../support/real-members.ts';
-import {
-  compileSessions,
-  listManyTlsSessionsFlags,
-  listSessionsArguments,
-  openSessions,
-} from '../../support/sessions/sessions.ts';
+import { getTestJavaHome, getTestZooKeeperHome, runProjectScript } from '../../support/real-members.ts';
+import { listManyTlsSessionsFlags } from '../../support/sessions/sessions.ts';
 import {
   AS_IF_BUSY,
   createPki,
@@ -28,7 +16,6 @@ import {
 const pki = createPki();
 pki.issue('rsa', { issuer: 'ca', key: 'rsa:2048' });
 for (const name of ['client', 'rsa']) pki.write(`${name}.pem`, pki.readKeyStore(name));
-const inWorkspace = (name: string) => join(pki.directory, name);
 
 const installKazoo = () =>
   execa('python3', ['-m', 'pip', 'install', '--quiet', '--target=python', 'kazoo==2.11.0'], {
@@ -125,35 +112,4 @@ ${example}print(zk.get_children('/'))`
   // rsa.crt has not signed the server's certificate.
   expect(await connect('localhost', 'rsa.crt', 'ca.crt')).toBe("['zookeeper']");
   await expect(connect('localhost', 'rsa.crt')).rejects.toThrow('certificate verify failed');
-});
-
-it('600 Java clients keep their sessions through a rolling restart of members with 500 millicores', async () => {
-  const cap = capCpu(500);
-  const env = {
-    ZK_TICK_TIME: '',
-    ZK_HEAP_SIZE: '512m',
-    ZK_MAX_CLIENT_CNXNS: '0',
-    JVMFLAGS: '-XX:ActiveProcessorCount=2',
-  };
-  const { ensemble, addresses, close } = await startTlsServers(pki, { size: 3, env, wrapLaunch: cap.wrap });
-  onTestFinished(() => close().finally(cap.remove));
-  const javaHome = getTestJavaHome();
-  const classPath = await compileSessions({ zkHome: getTestZooKeeperHome(), javaHome }, pki.directory);
-  const flags = listManyTlsSessionsFlags(inWorkspace('client.pem'), inWorkspace('ca.crt'));
-  // Each connection looks up the name of the server's address, and some DNS servers stall on hundreds of such queries.
-  flags.push('-Djdk.net.hosts.file=/etc/hosts');
-  const finish = await openSessions(
-    [join(javaHome, 'bin/java'), ...flags, ...listSessionsArguments(classPath)],
-    {
-      count: 600,
-      servers: addresses.map(({ host, port }) => `${host}:${port}`).join(),
-    },
-  );
-  const leader = await ensemble.leader();
-  for (const member of [...ensemble.members.filter((each) => each !== leader), leader]) {
-    await stop(member);
-    member.start();
-    await waitForServingMembers(member);
-  }
-  expect((await finish()).lost).toBe(0);
 });
