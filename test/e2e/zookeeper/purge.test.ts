@@ -86,6 +86,8 @@ it.runIf(process.getuid?.() === 0)(
           ZK_DATA_DIR: join(spec.directory, 'volume/data'),
           ZK_DATA_LOG_DIR: join(spec.directory, 'volume/log'),
           ZK_EXTRA_CONFIG: 'snapCount=50',
+          // ZooKeeper 3.4 runs out of the usual test heap, because it caches the last 500 of these large writes.
+          ZK_HEAP_SIZE: '256m',
         })(spec);
         const slowReads = new URL('../../support/slow-snapshot-reads.mjs', import.meta.url);
         return { file: process.execPath, args: [`--import=${slowReads}`, '--', file, ...args], env };
