@@ -187,7 +187,9 @@ export class Session {
 }
 
 const CERTIFICATE_ERROR_CODE =
-  /ALTNAME_INVALID|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED|INVALID_PURPOSE|ALERT_(UNKNOWN_CA|(BAD|UNSUPPORTED)_CERTIFICATE|CERTIFICATE_UNKNOWN)/;
+  /ALTNAME_INVALID|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED|INVALID_PURPOSE/;
+/** An alert that arrives during a write has the code EPROTO, so only the message identifies it. */
+const CERTIFICATE_ALERT = / alert (unknown ca|(?:bad|unsupported) certificate|certificate unknown):/;
 
 function describeSocketError({
   message,
@@ -196,6 +198,8 @@ function describeSocketError({
 }: NodeJS.ErrnoException & { reason?: string }): RequestFailure {
   // The message is empty if Node has tried several addresses.
   const failure = createRequestFailure('lost', `cannot be reached: ${message || code}`);
+  const alert = CERTIFICATE_ALERT.exec(message)?.[1];
+  if (alert !== undefined) return { ...failure, certificateError: `TLS alert: ${alert}` };
   if (!CERTIFICATE_ERROR_CODE.test(code)) return failure;
   // Node goes on to list every name in the certificate.
   return { ...failure, certificateError: (reason ?? message).replace(/(altnames|list):.*/s, '$1') };
