@@ -18,15 +18,16 @@ RUN if ! [ -x /stage/node ] || ! [ -e /dist/start.cjs ]; then \
 # Builds a Java runtime with only the modules that the ZooKeeper server and CLI use, including JMX, TLS and Java agents,
 # and the flight recorder, which profilers need.
 FROM ${BASE} AS java
-ARG JAVA=21
+ARG JAVA=25
 ARG APT_OPTIONS=
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get ${APT_OPTIONS} -q update \
  && apt-get -q install -y --no-install-recommends openjdk-${JAVA}-jdk-headless binutils openssl
 ARG MODULES=java.base,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
-# snappy-java would unpack its native library into /tmp, which fails if that is mounted noexec.
+# snappy-java would unpack its native library into /tmp, which fails if that is mounted noexec. Netty and snappy-java
+# load native libraries and Netty uses sun.misc.Unsafe, which Java would warn about at every start.
 RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-pages --compress zip-6 --output /opt/java \
-      --add-options=' -Dorg.xerial.snappy.use.systemlib=true' \
+      --add-options=' -Dorg.xerial.snappy.use.systemlib=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow' \
  && cp /usr/lib/jvm/java-${JAVA}-openjdk-*/release /opt/java/release.full \
  && dpkg-query --status openjdk-${JAVA}-jre-headless >/java.status \
  && /opt/java/bin/java -XX:SharedArchiveFile=/opt/java/lib/server/classes.jsa -Xshare:dump >/dev/null

@@ -24,7 +24,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The job runs as root on Debian 12, because the tests create network namespaces, users and containers.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged
     timeout-minutes: 60
     steps:
@@ -32,6 +32,10 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # Some tests build earlier commits (scripts/earlier-build).
+      - uses: actions/setup-java@d1374f8ac74474200d16ef8ecee22c7ae7a51880 # v6.3.0
+        with:
+          distribution: temurin
+          java-version: 25 # The image runs this version, which Debian 12 lacks.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
@@ -48,7 +52,7 @@ jobs:
     if: github.event_name == 'schedule' || inputs.long
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged
     timeout-minutes: 240
     strategy:
@@ -76,6 +80,10 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # Some tests build earlier commits (scripts/earlier-build).
+      - uses: actions/setup-java@d1374f8ac74474200d16ef8ecee22c7ae7a51880 # v6.3.0
+        with:
+          distribution: temurin
+          java-version: 25 # The image runs this version, which Debian 12 lacks.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.

@@ -9,7 +9,7 @@ FROM ${BASE}
 # which the base image includes.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get -q update \
- && apt-get -q install -y --no-install-recommends openjdk-21-jre-headless tini libatomic1 libstdc++6 \
+ && apt-get -q install -y --no-install-recommends openjdk-25-jre-headless tini libatomic1 libstdc++6 \
  && rm -rf /var/lib/apt/lists/* \
  && find / -xdev -perm /6000 -exec chmod ug-s {} + \
  && useradd --uid 1000 --user-group --no-create-home --home-dir /var/lib/zookeeper zookeeper \
