@@ -43,9 +43,16 @@ const writeNotices: Plugin = {
   },
 };
 
-/** Node.js would take a copy without a file extension for an ES module if a package.json above it says so. */
-const PLUGIN_LOADER =
-  'require("vm").compileFunction(require("fs").readFileSync(process.argv[1], "utf8"), ["require"])(require)';
+const PLUGIN_NEEDS_NODE = 'kubectl zk needs Node.js 26 or later on PATH';
+
+/**
+ * Node.js would take a copy without a file extension for an ES module if a package.json above it says so. The version is
+ * checked first, because an older Node.js may be unable to parse the file.
+ */
+const PLUGIN_LOADER = [
+  `if (parseInt(process.versions.node) < 26) { console.error("${PLUGIN_NEEDS_NODE}"); process.exit(69); }`,
+  'require("vm").compileFunction(require("fs").readFileSync(process.argv[1], "utf8"), ["require"])(require)',
+].join(' ');
 
 /**
  * Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript, and ignores the variables for Node.js
@@ -53,7 +60,7 @@ const PLUGIN_LOADER =
  * `node kubectl-zk` bypasses the loader, so the file must also run as an ES module, which has no `require`.
  */
 const PLUGIN_HEADER = `#!/bin/sh
-':' //; unset NODE_OPTIONS NODE_USE_ENV_PROXY; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
+':' //; unset NODE_OPTIONS NODE_USE_ENV_PROXY; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo '${PLUGIN_NEEDS_NODE}' >&2; exit 69
 'use strict';
 var require = require ?? process.getBuiltinModule('module').createRequire(process.execPath);
 `;
@@ -81,7 +88,7 @@ export default defineConfig({
   outDir: 'dist',
   format: 'cjs',
   outExtension: () => ({ js: '.cjs' }),
-  target: 'node22',
+  target: 'node26',
   platform: 'node',
   noExternal: [/.*/],
   splitting: false,

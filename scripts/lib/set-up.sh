@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Prepares a fresh clone: installs the npm packages, builds the program, downloads Java and ZooKeeper, and compiles the
-# extension. Steps that are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts a Node.js that can
-# run TypeScript on PATH. Source this file.
+# extension. Steps that are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts a current Node.js
+# on PATH. Source this file.
 
 # shellcheck source=scripts/lib/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -33,8 +33,8 @@ check_machine() {
 }
 
 require_node() {
-  have node && have npm || fail 69 'node or npm is not installed: install Node.js 20 or newer with npm'
-  [[ ! $(node --version) =~ ^v1?[0-9]\. ]] || fail 69 "Node.js $(node --version) is too old: install version 20 or newer"
+  have node && have npm || fail 69 'node or npm is not installed: install Node.js 26 or newer with npm'
+  [[ ! $(node --version) =~ ^v1?[0-9]\. ]] || fail 69 "Node.js $(node --version) is too old: install version 26 or newer"
 }
 
 install_packages() {
@@ -47,14 +47,14 @@ install_packages() {
   link_node
 }
 
-# Node.js runs TypeScript natively from 22.18. If the installed version is older, this links the pinned version into
-# node_modules/.bin, which comes first on PATH in all scripts.
+# The project needs Node.js 26. If the installed version is older, this links the pinned version into node_modules/.bin,
+# which comes first on PATH in all scripts.
 link_node() {
-  [ "$(PATH=$repo/node_modules/.bin:$PATH node -p process.features.typescript)" != strip ] || return 0
+  [ "$(PATH=$repo/node_modules/.bin:$PATH node -p 'parseInt(process.versions.node) >= 26')" != true ] || return 0
   local node
   node=$(scripts/fetch-node)
   "$node" --version >/dev/null ||
-    fail 69 'the downloaded Node.js cannot run here: install libatomic (libatomic1 on Debian and Ubuntu), or Node.js 22.18 or newer'
+    fail 69 'the downloaded Node.js cannot run here: install libatomic (libatomic1 on Debian and Ubuntu), or Node.js 26 or newer'
   mkdir -p node_modules/.bin
   ln -sf "$node" node_modules/.bin/node
 }

@@ -189,7 +189,7 @@ export async function unpackArchive(
     await reader.expect(buildTarHeader(file.name, file.bytes, seconds), file.name);
     const hash = createHash('sha256');
     const fileSink = visitor.onFile?.(file);
-    for (let remainingBytes = file.bytes; remainingBytes > 0; ) {
+    for (let remainingBytes = file.bytes; remainingBytes > 0;) {
       const chunk = await reader.takeUpTo(remainingBytes);
       hash.update(chunk);
       await fileSink?.write(chunk);
@@ -269,7 +269,7 @@ class ByteReader {
 
   async take(length: number): Promise<Buffer> {
     const result = Buffer.alloc(length);
-    for (let copiedBytes = 0; copiedBytes < length; )
+    for (let copiedBytes = 0; copiedBytes < length;)
       copiedBytes += (await this.takeUpTo(length - copiedBytes)).copy(result, copiedBytes);
     return result;
   }

@@ -226,16 +226,7 @@ const PATH_DECODER = new TextDecoder();
  * (SerializeUtils.serializeSnapshot).
  */
 type SnapshotPart =
-  | 'header'
-  | 'session'
-  | 'acl-count'
-  | 'acl-list'
-  | 'acl'
-  | 'acl-id'
-  | 'path'
-  | 'stat'
-  | 'seal'
-  | 'done';
+  'header' | 'session' | 'acl-count' | 'acl-list' | 'acl' | 'acl-id' | 'path' | 'stat' | 'seal' | 'done';
 
 /**
  * Parses the sessions and znodes of a snapshot and collects a summary, without keeping the znodes in memory.

@@ -108,8 +108,7 @@ export function formatColumns(
 
 /** The decoded text of a file, or the reason why it cannot be decoded, such as "contains a NUL byte". */
 export type DecodedText =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problem: string };
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark (BOM) as PowerShell writes it. The BOM is removed. */
 export function decodeText(bytes: Uint8Array): DecodedText {

@@ -2,8 +2,7 @@
 // guess could restore the data to the wrong point in time.
 
 export type ParsedTime =
-  | { readonly ok: true; readonly timeMs: number }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly timeMs: number } | { readonly ok: false; readonly problem: string };
 
 export interface TimeOptions {
   /**

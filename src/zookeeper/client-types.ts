@@ -9,13 +9,7 @@ export interface ClientAddress {
  * established.
  */
 export type FailureReason =
-  | 'no-node'
-  | 'node-exists'
-  | 'not-empty'
-  | 'not-allowed'
-  | 'timeout'
-  | 'lost'
-  | 'other';
+  'no-node' | 'node-exists' | 'not-empty' | 'not-allowed' | 'timeout' | 'lost' | 'other';
 
 /** A failed request. */
 export interface RequestFailure {

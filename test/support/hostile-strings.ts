@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Named strings that could forge a log line, control a terminal, change the text direction or hide text. */
 export const HOSTILE_STRINGS: readonly (readonly [name: string, text: string])[] = [

@@ -99,7 +99,7 @@ export function createFile(path: string, { isSparse = false } = {}): FileSink {
         const position = fileBytes;
         fileBytes += chunk.length;
         if (isSparse && isAllZeros(chunk)) return ftruncateSync(descriptor, fileBytes);
-        for (let writtenBytes = 0; writtenBytes < chunk.length; )
+        for (let writtenBytes = 0; writtenBytes < chunk.length;)
           writtenBytes += writeSync(
             descriptor,
             chunk,

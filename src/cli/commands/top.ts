@@ -36,7 +36,7 @@ export async function top({
   const isWatching = watch ? startWatching() : () => false;
   let before = await sampleClients(config);
   const tail = new LogTail(config.settings.dataLogDir, guardMemory);
-  for (let startMs = monotonicMs(); ; ) {
+  for (let startMs = monotonicMs(); ;) {
     let after = before;
     for (let leftMs = Math.max(1, interval); leftMs > 0; leftMs -= KEEP_ALIVE_MS) {
       await sleep(Math.min(leftMs, KEEP_ALIVE_MS));

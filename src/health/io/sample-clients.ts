@@ -31,7 +31,7 @@ export async function sampleClients({
   const path = join(directory, randomHexDigits(16));
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const waitForSample = async (timeoutMs: number) => {
-    for (const end = monotonicMs() + timeoutMs; !existsSync(`${path}.sample`); ) {
+    for (const end = monotonicMs() + timeoutMs; !existsSync(`${path}.sample`);) {
       if (monotonicMs() >= end) return false;
       await sleep(POLL_INTERVAL_MS, undefined, { signal });
     }

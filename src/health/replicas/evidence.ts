@@ -19,8 +19,7 @@ export interface Replica {
 
 /** `doubtful` is a mismatch that healthy members can show too. It is a reason to look again, and nothing more. */
 export type Evidence =
-  | { readonly result: 'same' | 'doubtful' }
-  | { readonly result: 'different'; readonly detail: string };
+  { readonly result: 'same' | 'doubtful' } | { readonly result: 'different'; readonly detail: string };
 
 type Comparison = (own: Replica, other: Replica, all: readonly Replica[]) => Evidence | undefined;
 

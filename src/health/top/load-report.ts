@@ -80,11 +80,10 @@ export function buildLoadReport(
   podsByAddress: ReadonlyMap<string, string> = new Map(),
 ): LoadReport {
   const { time, intervalMs, members, writes } = measurement;
-  // The plugin also runs on Node.js 20, which lacks Map.groupBy.
-  const sessionsByAddress = new Map<string, SessionLoad[]>();
-  for (const session of members.flatMap(({ sessions }) => sessions))
-    if (!sessionsByAddress.get(session.address)?.push(session))
-      sessionsByAddress.set(session.address, [session]);
+  const sessionsByAddress = Map.groupBy(
+    members.flatMap(({ sessions }) => sessions),
+    ({ address }) => address,
+  );
   const newSessionRates = new Map<string, number>();
   for (const { address, perSecond } of members.flatMap(({ newSessions = [] }) => newSessions)) {
     newSessionRates.set(address, (newSessionRates.get(address) ?? 0) + perSecond);

@@ -18,7 +18,7 @@ function wrapDescriptor(fd: number): DataFile {
       return fs.fstatSync(fd).size;
     },
     async *read() {
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         const { bytesRead, buffer } = await promisify(fs.read)(fd, Buffer.allocUnsafe(MIB), 0, MIB, position);
         if (bytesRead === 0) return;
         position += bytesRead;

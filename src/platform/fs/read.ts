@@ -100,7 +100,7 @@ export function openChunkedFile(path: string) {
    */
   function* chunks(start = 0, end = Number.POSITIVE_INFINITY): Generator<Uint8Array> {
     const buffer = new Uint8Array(CHUNK_BYTES);
-    for (let position = start; position < end; ) {
+    for (let position = start; position < end;) {
       const bytesRead = readSync(descriptor, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
       if (bytesRead === 0) return;
       position += bytesRead;

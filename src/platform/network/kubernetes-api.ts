@@ -160,7 +160,7 @@ export async function readStatefulSetSize(
 
 /**
  * Verifies that the API server's certificate matches the host. For an IP address, OpenSSL's check is tried
- * first. The default check in Node 22.23, 24.17, 24.18 and 26.4 never matches an IPv6 address
+ * first. The default check in Node 26.4 never matches an IPv6 address
  * (nodejs/node#64144).
  */
 function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {

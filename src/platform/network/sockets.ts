@@ -40,7 +40,7 @@ function readListeningRows(path: string): { inode: string; socket: ListeningSock
       .slice(1, -1)
       .map((line) => line.trim().split(/ +/));
   try {
-    for (let length = 1; length > 0 && listRows().every(([, , , state]) => state === LISTEN); ) {
+    for (let length = 1; length > 0 && listRows().every(([, , , state]) => state === LISTEN);) {
       length = readSync(fd, buffer);
       text += buffer.toString('latin1', 0, length);
     }

@@ -58,8 +58,7 @@ export interface StartModeInput {
 }
 
 export type StartModeDecision =
-  | Exclude<StartMode, { kind: 'static-list' }>
-  | { readonly kind: 'wait'; readonly reason: WaitReason };
+  Exclude<StartMode, { kind: 'static-list' }> | { readonly kind: 'wait'; readonly reason: WaitReason };
 
 /** Why a member must wait before it starts. `WAIT_MESSAGES` has the message for each reason. */
 type WaitReason = keyof typeof WAIT_MESSAGES;

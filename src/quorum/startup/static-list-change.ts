@@ -36,8 +36,7 @@ export interface VoterChangeInput {
  * explains why.
  */
 export type VoterChangeDecision =
-  | { readonly kind: 'start' }
-  | { readonly kind: 'wait' | 'refuse'; readonly finding: Finding };
+  { readonly kind: 'start' } | { readonly kind: 'wait' | 'refuse'; readonly finding: Finding };
 
 /**
  * Decides whether this member may start with its configured voters. The goal is to prevent split brain while

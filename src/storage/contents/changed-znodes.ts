@@ -119,7 +119,7 @@ export class ChangedZnodes {
       if (lastPath[index] === SLASH) slash = index;
     let id = slash === 0 ? ROOT : (lastIds[slash] as number);
     for (let start = pathStart + slash + 1, end = start; start < pathEnd; start = end + 1) {
-      for (end = start; end < pathEnd && bytes[end] !== SLASH; ) end += 1;
+      for (end = start; end < pathEnd && bytes[end] !== SLASH;) end += 1;
       id = this.#find(id, bytes, start, end) || this.#add(id, bytes, start, end);
       if (end - pathStart < CACHED_PATH_BYTES) lastIds[end - pathStart] = id;
     }

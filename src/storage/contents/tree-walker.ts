@@ -94,7 +94,7 @@ export class TreeWalker implements ZnodeVisitor {
 
   /** Leaves the current znode, after walking the descendants that only the logs have. */
   #leave(): void {
-    for (const depth = this.#depth; this.#depth >= depth; ) {
+    for (const depth = this.#depth; this.#depth >= depth;) {
       const { changeId, exists } = this.#current;
       const child = changeId === NONE || !exists ? NONE : this.#changes.takeNextChild(changeId);
       if (child === NONE) {

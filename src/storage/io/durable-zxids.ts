@@ -57,7 +57,7 @@ async function advanceCursor(
 ): Promise<LogCursor> {
   let { offset } = start;
   const zxids = [...start.zxids];
-  for (let buffer = Buffer.allocUnsafe(CHUNK_BYTES); ; ) {
+  for (let buffer = Buffer.allocUnsafe(CHUNK_BYTES); ;) {
     const { bytesRead } = await enqueueVolumeTask('read', () => file.read(buffer, 0, buffer.length, offset));
     const view = toDataView(buffer.subarray(0, bytesRead));
     let position = 0;

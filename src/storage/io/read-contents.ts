@@ -153,7 +153,7 @@ function collectHistory(
   const logStarts = files.logs.map(({ file }) => file.zxid);
   let [firstTimeMs, lastTimeMs]: (number | undefined)[] = [];
   let unknownFormat: string | undefined;
-  for (let start = logStarts.at(-1); start !== undefined; ) {
+  for (let start = logStarts.at(-1); start !== undefined;) {
     const { gap } = readChain(files, start - 1n, reach, (record) => {
       firstTimeMs ??= record.timeMs;
       lastTimeMs = record.timeMs;

@@ -17,14 +17,7 @@ declare module 'node-zookeeper-client/lib/jute/index.js' {
     Record<Name, new (...values: readonly unknown[]) => jute.Row>
   >;
   type RequestName =
-    | 'Connect'
-    | 'Create'
-    | 'Delete'
-    | 'GetACL'
-    | 'GetChildren2'
-    | 'GetData'
-    | 'SetACL'
-    | 'SetData';
+    'Connect' | 'Create' | 'Delete' | 'GetACL' | 'GetChildren2' | 'GetData' | 'SetACL' | 'SetData';
   const jute: {
     readonly XID_PING: number;
     readonly XID_AUTHENTICATION: number;

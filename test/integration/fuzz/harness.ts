@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { createContext, Script } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seed as defaultSeed } from '../../support/seed.ts';
 
 /** The number of random inputs that each parser is tested with. `npm run fuzz` sets it to a million. */
@@ -33,17 +33,17 @@ export interface FuzzOptions<T> {
  * Runs a parser on random inputs. If the parser throws, hangs or leaks memory, throws an error that includes the
  * random seed, so that the failure can be reproduced.
  */
-export function fuzz<T>({
+export async function fuzz<T>({
   inputs,
   read,
   runs = RUNS,
   seed = defaultSeed,
   hangMs = HANG_TIMEOUT_MS,
-}: FuzzOptions<T>): void {
+}: FuzzOptions<T>): Promise<void> {
   const batches = Math.ceil(runs / BATCH_SIZE);
   let baselineBytes = 0;
   for (let batch = 0; batch < batches; batch += 1) {
-    const samples = fc.sample(inputs, {
+    const samples = await fc.sample(inputs, {
       numRuns: Math.min(BATCH_SIZE, runs - batch * BATCH_SIZE),
       seed: seed + batch,
     });

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { startHealthServer } from '../../../src/health/io/http-server.ts';
 import { createHealthHandler } from '../../../src/health/request-handler.ts';
@@ -101,7 +101,7 @@ it('when it receives random bytes, the health server sends an HTTP response or c
   const { port } = await startTestServer();
   const inputs = fc.tuple(bytesLike(requests, tokens), fc.array(fc.nat(), { maxLength: 4 }));
   const fuzzServer = async (numRuns: number, from: number) => {
-    const queue = fc.sample(inputs, { numRuns, seed: seed + from });
+    const queue = await fc.sample(inputs, { numRuns, seed: seed + from });
     const worker = async () => {
       for (let input = queue.pop(); input !== undefined; input = queue.pop()) {
         const received = await send(port, ...input);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { listOtherImageVariables } from '../../../src/config/compat/detect.ts';
 import { mapValuesToSettings } from '../../../src/config/compat/map-to-settings.ts';
@@ -49,7 +49,7 @@ describe('random environment variables of other ZooKeeper images', () => {
   );
   const inputs = fc.dictionary(name, textLike(serverLists, tokens), { maxKeys: 8 });
 
-  it('converting the variables to ZK_* settings never throws, and every resulting error or warning states a problem and a fix', () => {
+  it('converting the variables to ZK_* settings never throws, and every resulting error or warning states a problem and a fix', async () => {
     const read = (variables: Readonly<Record<string, string>>) => {
       const foreignVariables = listOtherImageVariables(variables);
       const readText = () => ({ ok: true, text: '1' }) as const;
@@ -76,6 +76,6 @@ describe('random environment variables of other ZooKeeper images', () => {
       for (const { problem, remedy } of [...findings, ...settings.findings])
         assertInvariant(problem !== '' && remedy !== '', problem);
     };
-    fuzz({ inputs, read, runs: Math.ceil(RUNS / 2) });
+    await fuzz({ inputs, read, runs: Math.ceil(RUNS / 2) });
   });
 });

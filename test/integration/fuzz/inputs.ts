@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Generates fuzz inputs that resemble valid input. Each input is a valid sample, a partly overwritten sample, a

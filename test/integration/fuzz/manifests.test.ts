@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkKubernetesObjects } from '../../../src/manifest/check-manifest.ts';
 import { extractObjects } from '../../../src/manifest/objects/objects.ts';
@@ -98,7 +98,7 @@ describe('checking a manifest', () => {
   ])('the manifest check never throws on malformed text (input: %s)', async (_, texts, share) => {
     const numRuns = Math.ceil(RUNS * share);
     await fc.assert(
-      fc.asyncProperty(texts, async (text) => void (await checkManifestText(text))),
+      fc.property(texts, async (text) => void (await checkManifestText(text))),
       { numRuns },
     );
   });
@@ -109,7 +109,7 @@ describe('checking a manifest', () => {
   ])(
     'the manifest check never throws when fields of a real manifest are replaced with random values (input: %s)',
     async (_, documents) => {
-      const property = fc.asyncProperty(withRandomFields(documents), async (changed) => {
+      const property = fc.property(withRandomFields(documents), async (changed) => {
         const results = await checkKubernetesObjects(extractObjects(changed), { kind: 'newest' });
         for (const { findings } of results) for (const { subject } of findings) expect(subject).not.toBe('');
       });

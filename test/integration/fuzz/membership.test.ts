@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import {
   formatServerLines,
@@ -30,7 +30,7 @@ const tokens = [
 ];
 
 describe('parsing ZooKeeper’s dynamic configuration file', () => {
-  it('random text is either rejected, or parsed into a configuration that stays the same when it is formatted and parsed again', () => {
+  it('random text is either rejected, or parsed into a configuration that stays the same when it is formatted and parsed again', async () => {
     const read = (text: string) => {
       const parsed = parseDynamicConfig(text);
       if (parsed.kind === 'invalid') return;
@@ -49,14 +49,14 @@ describe('parsing ZooKeeper’s dynamic configuration file', () => {
         text,
       );
     };
-    fuzz({ inputs: textLike(configurations, tokens), read });
+    await fuzz({ inputs: textLike(configurations, tokens), read });
   });
 });
 
 describe('parsing the ZooKeeper client protocol', () => {
-  it('random bytes are either split into complete frames or rejected', () => {
+  it('random bytes are either split into complete frames or rejected', async () => {
     const inputs = fc.uint8Array({ maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (bytes) => {
         try {
           const { frames, rest } = splitFrames(Buffer.from(bytes));

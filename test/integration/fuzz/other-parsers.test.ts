@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { readSettings } from '../../../src/config/settings/read.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
@@ -20,7 +20,7 @@ const variables = fc.dictionary(fc.oneof(fc.constantFrom(...names), fc.string())
 const keyStoreBytes = fc.uint8Array({ maxLength: 200, size: 'max' });
 
 /** The results of these parsers are not checked. The test only requires that they do not throw, hang or leak memory. */
-const parsers: readonly (readonly [name: string, run: () => void])[] = [
+const parsers: readonly (readonly [name: string, run: () => Promise<void>])[] = [
   [
     '/proc/self/mountinfo',
     () =>
@@ -41,12 +41,12 @@ const parsers: readonly (readonly [name: string, run: () => void])[] = [
   ],
   [
     'four-letter command responses',
-    () => {
+    async () => {
       const inputs = textLike(
         [...listRecordedResponses('mntr'), ...listRecordedResponses('srvr')].map(readRecordedResponse),
         ['Mode: ', 'zk_', '\t', '\n'],
       );
-      fuzz({
+      await fuzz({
         inputs,
         read: (text) =>
           summarizeMember(

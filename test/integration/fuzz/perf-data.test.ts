@@ -7,7 +7,7 @@ import { encodePerfData, serialCounters } from '../../unit/health/perf-data.ts';
 import { assertInvariant, fuzz } from './harness.ts';
 import { bytesLike } from './inputs.ts';
 
-it('a corrupted JVM performance counter file (hsperfdata) never makes the parser hang or produce malformed Prometheus metrics', () => {
+it('a corrupted JVM performance counter file (hsperfdata) never makes the parser hang or produce malformed Prometheus metrics', async () => {
   const validFiles = [serialCounters, java25.G1.counters].map((counters) =>
     Buffer.from(encodePerfData(counters)).toString('latin1'),
   );
@@ -25,5 +25,5 @@ it('a corrupted JVM performance counter file (hsperfdata) never makes the parser
       );
     }
   };
-  fuzz({ inputs, read });
+  await fuzz({ inputs, read });
 });

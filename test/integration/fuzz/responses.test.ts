@@ -34,16 +34,16 @@ const tokens = [
 const isSafeLine = (text: string) => /^.{1,499}$/u.test(text) && !HIDDEN_CHARACTER.test(text);
 
 describe('random responses to four-letter commands', () => {
-  it('a response passes the ruok check only if it is exactly "imok"', () => {
+  it('a response passes the ruok check only if it is exactly "imok"', async () => {
     const inputs = textLike(['imok', ...listRecordedResponses('ruok').map(readRecordedResponse)], tokens);
     const read = (text: string) => {
       const verdict = evaluateRuok(createCommandResult(text));
       assertInvariant(verdict.ok ? text === 'imok' : text !== 'imok' && isSafeLine(verdict.message), verdict);
     };
-    fuzz({ inputs, read });
+    await fuzz({ inputs, read });
   });
 
-  it('a server is considered to be serving only if its srvr response contains a Mode line', () => {
+  it('a server is considered to be serving only if its srvr response contains a Mode line', async () => {
     const inputs = textLike(
       [...listRecordedResponses('srvr').map(readRecordedResponse), NOT_WHITELISTED],
       tokens,
@@ -54,19 +54,19 @@ describe('random responses to four-letter commands', () => {
         assertInvariant(/^[a-z-]+$/.test(srvr.mode) && text.includes(`Mode: ${srvr.mode}`), srvr);
       else assertInvariant(isSafeLine(srvr.message), srvr.message);
     };
-    fuzz({ inputs, read });
+    await fuzz({ inputs, read });
   });
 
-  it('parsing any mntr response yields only single-line entries whose keys start with zk_', () => {
+  it('parsing any mntr response yields only single-line entries whose keys start with zk_', async () => {
     const inputs = textLike(listRecordedResponses('mntr').map(readRecordedResponse), tokens);
     const read = (text: string) => {
       for (const [key, value] of parseMntr(text))
         assertInvariant(key.startsWith('zk_') && !`${key}${value}`.includes('\n'), key, value);
     };
-    fuzz({ inputs, read });
+    await fuzz({ inputs, read });
   });
 
-  it('no response from ZooKeeper can make the /metrics or /status output malformed', () => {
+  it('no response from ZooKeeper can make the /metrics or /status output malformed', async () => {
     const inputs = textLike(
       [...listRecordedResponses('mntr'), ...listRecordedResponses('srvr')].map(readRecordedResponse),
       tokens,
@@ -80,7 +80,7 @@ describe('random responses to four-letter commands', () => {
       assertInvariant(malformedLine === null, malformedLine?.[0]);
       JSON.parse(respondToRequest({ method: 'GET', url: '/status' }, snapshot).body);
     };
-    fuzz({ inputs, read, runs: Math.ceil(RUNS / 4) });
+    await fuzz({ inputs, read, runs: Math.ceil(RUNS / 4) });
   });
 });
 
@@ -99,7 +99,7 @@ describe('random HTTP responses received from the health port', () => {
     '9',
   ];
 
-  it('an HTTP response is trusted only if it is complete and its Server header is zk-entrypoint', () => {
+  it('an HTTP response is trusted only if it is complete and its Server header is zk-entrypoint', async () => {
     const read = (text: string) => {
       const response = parseSupervisorResponse(text);
       if (response.kind !== 'answer') return;
@@ -107,6 +107,6 @@ describe('random HTTP responses received from the health port', () => {
       assertInvariant(text.endsWith(`\r\n\r\n${response.body}`), response);
       assertInvariant(response.status < 1_000, response);
     };
-    fuzz({ inputs: textLike([`${head}ok\n`], httpTokens), read });
+    await fuzz({ inputs: textLike([`${head}ok\n`], httpTokens), read });
   });
 });

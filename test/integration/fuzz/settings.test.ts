@@ -53,7 +53,7 @@ const texts = [
 const DISPLAY_ONLY = new Set(['ZK_EXTRA_CONFIG']);
 
 describe('random setting values', () => {
-  it('a setting value is either rejected with a message, or stays the same when it is formatted and parsed again', () => {
+  it('a setting value is either rejected with a message, or stays the same when it is formatted and parsed again', async () => {
     const read = (text: string) => {
       for (const [, { variable, kind }] of settingEntries) {
         const outcome = kind.parse(text.trim());
@@ -70,17 +70,17 @@ describe('random setting values', () => {
         );
       }
     };
-    fuzz({ inputs: textLike(texts, tokens), read });
+    await fuzz({ inputs: textLike(texts, tokens), read });
   });
 
-  it('a password in the JVM flags is masked, whatever other flags precede it', () => {
+  it('a password in the JVM flags is masked, whatever other flags precede it', async () => {
     const read = (text: string) =>
       assertInvariant(
         !maskJvmArguments([...text.split(/\s+/), '-Da.password=hunter2'])
           .join(' ')
           .includes('hunter2'),
       );
-    fuzz({ inputs: textLike(texts, tokens).filter((text) => !text.includes('hunter')), read });
+    await fuzz({ inputs: textLike(texts, tokens).filter((text) => !text.includes('hunter')), read });
   });
 });
 
@@ -90,7 +90,7 @@ describe('random env files', () => {
   ];
   const names = settingEntries.map(([, { variable }]) => variable);
 
-  it('reading a random env file never throws, never loses a setting, and never produces a message of 2,000 characters or more', () => {
+  it('reading a random env file never throws, never loses a setting, and never produces a message of 2,000 characters or more', async () => {
     const read = (bytes: Buffer) => {
       const decoded = decodeText(bytes);
       if (!decoded.ok) return;
@@ -100,6 +100,10 @@ describe('random env files', () => {
       for (const { problem, remedy } of findings)
         assertInvariant(`${problem}${remedy}`.length < 2_000, problem);
     };
-    fuzz({ inputs: bytesLike(lines, [...names, '=', '\n', ...tokens]), read, runs: Math.ceil(RUNS / 2) });
+    await fuzz({
+      inputs: bytesLike(lines, [...names, '=', '\n', ...tokens]),
+      read,
+      runs: Math.ceil(RUNS / 2),
+    });
   });
 });

@@ -108,7 +108,7 @@ function assertMatchesSchema({ member, zookeeper, entrypoint: { waiting } }: Sta
 }
 
 describe('parsing randomly corrupted JSON', () => {
-  it('a state file is either parsed into fully valid data or rejected', () => {
+  it('a state file is either parsed into fully valid data or rejected', async () => {
     const read = (text: string) => {
       const disk = parseStateFile(text);
       if (disk.kind === 'unreadable') assertInvariant(disk.problem.length < 100, disk.problem);
@@ -119,10 +119,10 @@ describe('parsing randomly corrupted JSON', () => {
       );
       assertInvariant(parseStateFile(formatStateFile(disk.stateData)).kind === 'valid', text);
     };
-    fuzz({ inputs: textLike([formatStateFile(record), JSON.stringify(record)], tokens), read });
+    await fuzz({ inputs: textLike([formatStateFile(record), JSON.stringify(record)], tokens), read });
   });
 
-  it('the /status response of a peer is accepted only if it matches the schema', () => {
+  it('the /status response of a peer is accepted only if it matches the schema', async () => {
     const read = (text: string) => {
       const parsed = parseStatus(text);
       if (parsed !== undefined) assertMatchesSchema(parsed);
@@ -137,13 +137,13 @@ describe('parsing randomly corrupted JSON', () => {
     for (const field of [...Object.keys(member), 'mode', 'for', 'since', 'remedy'])
       for (const replacement of replacements)
         read(JSON.stringify(peerStatus, (key, value) => (key === field ? replacement : value)));
-    fuzz({
+    await fuzz({
       inputs: textLike([JSON.stringify(peerStatus), JSON.stringify({ ...peerStatus, member: null })], tokens),
       read,
     });
   });
 
-  it('the status page shows a peer’s warnings and resource usage without NaN, undefined or unescaped HTML', () => {
+  it('the status page shows a peer’s warnings and resource usage without NaN, undefined or unescaped HTML', async () => {
     const read = (text: string) => {
       const status = parseStatus(text);
       if (status === undefined) return;
@@ -161,7 +161,7 @@ describe('parsing randomly corrupted JSON', () => {
       const rendered = html`${parsed.findings.map(({ problem }) => html`${problem}`)}${view}`.text;
       assertInvariant(!/[<>"']/.test(rendered), rendered);
     };
-    fuzz({
+    await fuzz({
       inputs: textLike([JSON.stringify(detailedStatus)], [...tokens, '"findings"', '<script>', '-0']),
       read,
     });

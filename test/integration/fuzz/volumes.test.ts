@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { parseCurrentEpoch } from '../../../src/storage/epochs.ts';
 import { diagnoseLoadError } from '../../../src/storage/load-errors.ts';
@@ -14,7 +14,7 @@ const isLong = (text: string) =>
   BigInt.asIntN(64, BigInt(text.replace('+', ''))) === BigInt(text.replace('+', ''));
 
 describe('parsing ZooKeeper files that have random content', () => {
-  it('the first record of a transaction log is read, whatever random bytes follow it', () => {
+  it('the first record of a transaction log is read, whatever random bytes follow it', async () => {
     const record = Uint8Array.from({ length: 48 }, (_, offset) =>
       offset === 11 ? 35 : offset === 47 ? 0x42 : offset < 12 ? 0 : offset % 7,
     );
@@ -27,10 +27,10 @@ describe('parsing ZooKeeper files that have random content', () => {
       });
       assertInvariant(count > 0 || parts[0] !== record, log.toString('hex'), count);
     };
-    fuzz({ inputs: bytes, read });
+    await fuzz({ inputs: bytes, read });
   });
 
-  it('a snapshot that ends in random bytes is rejected without an exception', () => {
+  it('a snapshot that ends in random bytes is rejected without an exception', async () => {
     const start = encodeSnapshot(buildTxns(1, 1, 2));
     const inputs = fc.tuple(fc.nat(start.length - 20), fc.uint8Array({ minLength: 1, maxLength: 200 }));
     const read = ([length, rest]: [number, Uint8Array]) => {
@@ -38,10 +38,10 @@ describe('parsing ZooKeeper files that have random content', () => {
       for (const chunk of [start.subarray(0, length), rest]) scanner.write(chunk);
       assertInvariant(scanner.end() === undefined, length, rest);
     };
-    fuzz({ inputs, read });
+    await fuzz({ inputs, read });
   });
 
-  it('any text in the currentEpoch file is parsed as a valid epoch or as 0', () => {
+  it('any text in the currentEpoch file is parsed as a valid epoch or as 0', async () => {
     const text = textLike(['0', '-1', '7', '4294967296', '+3'], ['-', '+', '1', '9', ' ', '\t', 'e', '0x']);
     const read = (epoch: string) => {
       const number = parseCurrentEpoch({ currentEpoch: epoch });
@@ -49,10 +49,10 @@ describe('parsing ZooKeeper files that have random content', () => {
       const [firstLine = ''] = epoch.split(/[\r\n]/);
       assertInvariant(Number.isSafeInteger(number) && (isLong(firstLine) || number === 0), epoch, number);
     };
-    fuzz({ inputs: text, read });
+    await fuzz({ inputs: text, read });
   });
 
-  it('the explanation that the supervisor derives from ZooKeeper’s error log is always shorter than 3,000 characters', () => {
+  it('the explanation that the supervisor derives from ZooKeeper’s error log is always shorter than 3,000 characters', async () => {
     const tokens = [
       'exiting abnormally\n',
       'IOException: ',
@@ -69,6 +69,6 @@ describe('parsing ZooKeeper files that have random content', () => {
     };
     const read = (text: string) =>
       assertInvariant((diagnoseLoadError(text, context)?.problem.length ?? 0) < 3_000, text);
-    fuzz({ inputs, read });
+    await fuzz({ inputs, read });
   });
 });

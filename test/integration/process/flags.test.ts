@@ -204,11 +204,9 @@ it('the `status` command accepts one --connect flag per ensemble member', async 
 });
 
 it.each([
-  ['22.14.0', 69],
-  ['22.15.0', 0],
-  ['23.10.0', 69],
-  ['23.11.0', 0],
-  ['24.0.0', 0],
+  ['25.9.0', 69],
+  ['26.0.0', 0],
+  ['100.0.0', 0],
 ])(
   'the bin/zk-entrypoint launcher runs only on supported Node versions (case: on Node %s it exits with %i)',
   async (version, exitCode) => {
@@ -221,23 +219,7 @@ it.each([
       },
     );
     expect(result.exitCode, result.stderr).toBe(exitCode);
-  },
-);
-
-/**
- * The path of an installed Node binary that is too old for zk-entrypoint, if there is one. The CI machine has such
- * a binary in addition to the supported version.
- */
-const oldNode = ['/usr/bin/node', '/usr/local/bin/node'].find((path) => {
-  const [, major] = /^v(\d+)/.exec(execaSync(path, ['--version'], { reject: false }).stdout ?? '') ?? [];
-  return major !== undefined && Number(major) < 22;
-});
-
-it.skipIf(oldNode === undefined)(
-  'on an unsupported Node version, zk-entrypoint fails with a one-line error that names the required version',
-  async () => {
-    const { exitCode, stderr } = await execa(oldNode as string, [LAUNCHER_PATH, 'render'], { reject: false });
-    expect([exitCode, stderr]).toEqual([69, expect.stringMatching(/^zk-entrypoint needs Node 22\.15 .*$/)]);
+    expect(result.stderr).toMatch(exitCode === 0 ? /^$/ : /^zk-entrypoint needs Node 26 .*$/);
   },
 );
 

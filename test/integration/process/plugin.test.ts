@@ -122,13 +122,21 @@ describe('the kubectl zk plugin', () => {
     );
   });
 
-  it('has help with examples for each command, and runs without the features of Node.js 22', async () => {
+  it('names the required version if Node.js is too old', async () => {
     const { run, HOME } = install();
-    writeShellScript(join(HOME, 'node'), `exec '${process.execPath}' --require ./node20.cjs "$@"`);
+    writeShellScript(join(HOME, 'node'), `exec '${process.execPath}' --require ./old-node.cjs "$@"`);
     writeFileSync(
-      join(HOME, 'node20.cjs'),
-      'delete Set.prototype.union; delete Promise.withResolvers; delete Object.groupBy;',
+      join(HOME, 'old-node.cjs'),
+      "Object.defineProperty(process.versions, 'node', { value: '24.0.0' });",
     );
+    expect(await run('kubectl-zk status')).toMatchObject({
+      exitCode: 69,
+      stderr: 'kubectl zk needs Node.js 26 or later on PATH',
+    });
+  });
+
+  it('has help with examples for each command', async () => {
+    const { run } = install();
     expect((await run('kubectl-zk --help')).stdout).toMatch(/\nDiagnose:\n.*\nHelp:\n {2}help [^\n]*\s*$/s);
     expect((await run('kubectl-zk help restore')).stdout).toMatch(
       /--source.*Examples:\n {2}kubectl zk restore/s,

@@ -46,7 +46,7 @@ async function bundleProgram(outDir: string): Promise<string> {
     entry: { writer: join(import.meta.dirname, 'writer-program.ts') },
     outDir,
     format: 'esm',
-    target: 'node22',
+    target: 'node26',
     noExternal: [/./],
     outExtension: () => ({ js: '.mjs' }),
     // Define `require`, because node-zookeeper-client is a CommonJS package and calls it even when bundled as

@@ -84,7 +84,7 @@ export const electionFaults: readonly Fault[] = [
       signalJvm(first, 'SIGKILL');
       drop(cluster, followers, FROM_QUORUM_PORT, '-D');
       const endMs = Date.now() + SERIES_MS;
-      for (let killed = first; Date.now() < endMs; ) {
+      for (let killed = first; Date.now() < endMs;) {
         const findLeader = () =>
           members.find((member) => member !== killed && isInState(member, 'leading - broadcast'));
         await waitUntil(() => findLeader() !== undefined, endMs - Date.now());

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isNonSecretKey } from '../../../src/config/render/mask-values.ts';
 import { buildMaskedPlan, explainSettings, formatPlan } from '../../../src/config/render/masked-plan.ts';
@@ -40,7 +40,7 @@ const unknownKey = key.filter((name) => !nonSecretPrefixes.has(name.split('.')[0
 describe('keeping secrets out of messages, command output and files that other users can read', () => {
   it('the value of an unknown zoo.cfg key is masked, because it may be a secret', async () => {
     await fc.assert(
-      fc.asyncProperty(unknownKey, async (name) => {
+      fc.property(unknownKey, async (name) => {
         const text = await collectOutputWith({ ZK_EXTRA_CONFIG: `snapCount=1000\n${name}=${SECRET}` });
         expect(text).not.toContain(SECRET);
         expect(text).toContain(`${name}=********`);
@@ -51,7 +51,7 @@ describe('keeping secrets out of messages, command output and files that other u
 
   it('the value of an unknown system property is masked, because it may be a secret', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         unknownKey,
         fc.constantFrom('', 'zookeeper.', 'java.', 'javax.net.ssl.'),
         async (name, prefix) => {

@@ -9,14 +9,7 @@ const START_TIME = '2026-01-31T03:00:00Z';
 
 /** A pod that is `crashing` has been Ready before, and one that is `misconfigured` has not. */
 export type State =
-  | 'serving'
-  | 'stalled'
-  | 'stopping'
-  | 'held'
-  | 'removed'
-  | 'crashing'
-  | 'misconfigured'
-  | 'pending';
+  'serving' | 'stalled' | 'stopping' | 'held' | 'removed' | 'crashing' | 'misconfigured' | 'pending';
 
 /** Voters whose pods come back at once. The real planner chooses each step. */
 export class Voters {

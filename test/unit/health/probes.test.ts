@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluateLiveness, evaluateReadiness, evaluateStartup } from '../../../src/health/probes.ts';
 import { type ProbeInput, SUPERVISOR_PHASES } from '../../../src/health/supervisor-state.ts';
@@ -126,8 +126,8 @@ describe('probe evaluation', () => {
     withoutQuorumSinceMs: fc.constantFrom(undefined, 500),
   });
 
-  it('the result of the liveness probe never depends on whether there is a quorum', () => {
-    fc.assert(
+  it('the result of the liveness probe never depends on whether there is a quorum', async () => {
+    await fc.assert(
       fc.property(anyInput, fc.constantFrom(leader, noQuorum, undefined), (state, srvr) => {
         return (
           evaluateLiveness(state).ok ===
@@ -137,8 +137,8 @@ describe('probe evaluation', () => {
     );
   });
 
-  it('the readiness probe never passes during shutdown or without a running JVM', () => {
-    fc.assert(
+  it('the readiness probe never passes during shutdown or without a running JVM', async () => {
+    await fc.assert(
       fc.property(anyInput, (state) => {
         const mustNotBeReady = state.phase === 'stopping' || state.phase === 'stopped' || !state.jvmRunning;
         return !(mustNotBeReady && evaluateReadiness(state).ok);

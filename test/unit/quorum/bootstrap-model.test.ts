@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLongTestRun } from '../../support/long.ts';
 import { initialStates, keepsAllWrites, type Rules, type Step, steps } from './bootstrap-model.ts';
 
-it('a simulated ensemble loses no acknowledged write in random sequences of crashes, lost volumes and scaling', () => {
-  fc.assert(
+it('a simulated ensemble loses no acknowledged write in random sequences of crashes, lost volumes and scaling', async () => {
+  await fc.assert(
     fc.property(steps, initialStates, (events, initialState) => keepsAllWrites(events, initialState)),
     { numRuns: isLongTestRun ? 50_000 : 5_000 },
   );
@@ -72,10 +72,12 @@ describe('the safety rules for starting with an empty volume', () => {
     },
   );
 
-  it('negative control: if every member with an empty volume may create a new ensemble, the random simulation loses a write', () => {
+  it('negative control: if every member with an empty volume may create a new ensemble, the random simulation loses a write', async () => {
     const broken = fc.property(steps, initialStates, (events, initialState) =>
       keepsAllWrites(events, initialState, { decide: () => ({ kind: 'create', mayStart: true }) }),
     );
-    expect(fc.check(broken, { numRuns: 20_000 }).failed).toBe(true);
+    await expect(fc.assert(broken, { numRuns: 20_000 })).rejects.toMatchObject({
+      cause: { message: 'Property failed by returning false' },
+    });
   });
 });

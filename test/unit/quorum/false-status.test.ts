@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumSize } from '../../../src/config/ensemble/member.ts';
 import { hasErrors } from '../../../src/findings/finding.ts';
@@ -114,25 +114,26 @@ const INVARIANTS: readonly Invariant[] = [
 describe('startup decisions when several peers report a false status', () => {
   it.each(INVARIANTS)(
     'a starting member still decides correctly if only a minority of its peers lie (checked property: %s)',
-    (_title, holds, precondition) => {
-      fc.assert(fc.property(scenarios(precondition), holds), RUNS);
+    async (_title, holds, precondition) => {
+      await fc.assert(fc.property(scenarios(precondition), holds), RUNS);
     },
   );
 
   it.each(INVARIANTS)(
     'negative control: a starting member can be misled if a majority of its peers lie (violated property: %s)',
-    (_title, holds) => {
+    async (_title, holds) => {
       const scenario = scenarios(() => true);
       // fast-check stops at the first counterexample, so the high limit on the number of runs does not slow
       // the test down.
-      expect(fc.check(fc.property(scenario, holds), { numRuns: 1_000_000 }).failed).toBe(true);
+      await expect(fc.assert(fc.property(scenario, holds), { numRuns: 1_000_000 })).rejects.toMatchObject({
+        cause: { message: 'Property failed by returning false' },
+      });
     },
   );
 
-  it('the random test scenarios cover all three startup decisions: create a new ensemble, join an existing one, and wait', () => {
-    const kinds = fc
-      .sample(scenarios(faultsAreMinority), 5_000)
-      .map(({ responses, size }) => evaluateResponses(responses, size).decision.kind);
+  it('the random test scenarios cover all three startup decisions: create a new ensemble, join an existing one, and wait', async () => {
+    const samples = await fc.sample(scenarios(faultsAreMinority), { numRuns: 5_000 });
+    const kinds = samples.map(({ responses, size }) => evaluateResponses(responses, size).decision.kind);
     for (const kind of ['create', 'join', 'wait'] as const) {
       expect(kinds.filter((each) => each === kind).length, kind).toBeGreaterThan(10);
     }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quorumSize } from '../../../src/config/ensemble/member.ts';
 import type { Finding } from '../../../src/findings/finding.ts';
 import { applyFindingPolicy } from '../../../src/findings/store.ts';

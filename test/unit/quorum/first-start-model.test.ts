@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isLongTestRun } from '../../support/long.ts';
 import { type Faults, histories, runHistory } from './first-start-model.ts';
 
 it('new hosts that start, crash and close their ports in any order lose no write, and form an ensemble', () =>
   fc.assert(
-    fc.asyncProperty(histories, (history) => runHistory(history)),
+    fc.property(histories, (history) => runHistory(history)),
     { numRuns: isLongTestRun ? 30_000 : 1_500 },
   ));
 
@@ -18,9 +18,6 @@ it.each<[string, Faults, string]>([
       () => true,
       (thrown: Error) => !thrown.message.includes(error),
     );
-  const { failed } = await fc.check(fc.asyncProperty(histories, fails), {
-    numRuns: 20_000,
-    endOnFailure: true,
-  });
-  expect(failed).toBe(true);
+  const run = fc.assert(fc.property(histories, fails), { numRuns: 20_000, endOnFailure: true });
+  await expect(run).rejects.toMatchObject({ cause: { message: 'Property failed by returning false' } });
 });

@@ -2,7 +2,7 @@
  * Simulates the first start of an ensemble outside Kubernetes, where any port of a host may be closed. The members run
  * the real vote gate. A member can be asked on its health port, or on its client port until its JVM starts.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FindingStore } from '../../../src/findings/store.ts';
 import type { Peer } from '../../../src/quorum/peer.ts';
 import { type ConsentState, deriveConsent } from '../../../src/storage/consent-token.ts';

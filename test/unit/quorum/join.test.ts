@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryRecord } from '../../../src/quorum/history.ts';
 import {
@@ -236,14 +236,17 @@ describe('volumes that were rolled back', () => {
     expect(inputs.map(waits)).toEqual([true, false, false]);
   });
 
-  it('no two views of one history conflict, whatever they have missed', () => {
+  it('no two views of one history conflict, whatever they have missed', async () => {
     const epochs = fc.array(fc.record({ writes: fc.nat(3), hasSnapshot: fc.boolean() }), {
       minLength: 1,
       maxLength: 40,
     });
-    const view = fc.record({ position: fc.nat(), recorded: fc.infiniteStream(fc.boolean()) });
-    fc.assert(
-      fc.property(epochs, view, view, (plan, ...views) => {
+    const view = fc.record({
+      position: fc.nat(),
+      recorded: fc.iterator(fc.boolean(), { minLength: Infinity }),
+    });
+    await fc.assert(
+      fc.property(epochs, view, view, (plan, firstView, secondView) => {
         let last = 0n;
         const states: { committed: bigint; records: EpochRecord[] }[] = [];
         const records: EpochRecord[] = [];
@@ -255,7 +258,7 @@ describe('volumes that were rolled back', () => {
             states.push({ committed: last, records: [...records] });
           }
         }
-        const [one, other] = views.map(({ position, recorded }) => {
+        const [one, other] = [firstView, secondView].map(({ position, recorded }) => {
           const { committed, records: known } = states[position % states.length] as (typeof states)[number];
           return addEpochs(
             { committed: committed.toString(16), epochs: [] },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideVoterChange, type VoterChangeInput } from '../../../src/quorum/startup/static-list-change.ts';
 import { majoritiesOverlap } from '../../../src/quorum/voter-sets.ts';
@@ -32,20 +32,22 @@ const pairwise: Partial<RollingRules> = {
 };
 
 describe('rolling out a changed static server list', () => {
-  it('a simulated rollout never elects two leaders or loses a write, with random server lists, crashes and network partitions', () => {
-    fc.assert(
+  it('a simulated rollout never elects two leaders or loses a write, with random server lists, crashes and network partitions', async () => {
+    await fc.assert(
       fc.property(rollingSteps, sizes, (events, size) => findViolation(events, size) === undefined),
       { numRuns: isLongTestRun ? 30_000 : 5_000 },
     );
   }, 300_000);
 
-  it('negative control: if members start without checking the server lists of their peers, a simulated rollout elects two leaders or loses a write', () => {
+  it('negative control: if members start without checking the server lists of their peers, a simulated rollout elects two leaders or loses a write', async () => {
     const broken = fc.property(
       rollingSteps,
       sizes,
       (events, size) => findViolation(events, size, unguarded) === undefined,
     );
-    expect(fc.check(broken, { numRuns: 20_000 }).failed).toBe(true);
+    await expect(fc.assert(broken, { numRuns: 20_000 })).rejects.toMatchObject({
+      cause: { message: 'Property failed by returning false' },
+    });
   }, 300_000);
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quorumSize } from '../../../src/config/ensemble/member.ts';
 import type { Peer } from '../../../src/quorum/peer.ts';
 import { decideBootstrap } from '../../../src/quorum/startup/bootstrap.ts';

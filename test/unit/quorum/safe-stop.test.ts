@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Peer } from '../../../src/quorum/peer.ts';
 import { decideHold, mayStop } from '../../../src/quorum/safe-stop.ts';
@@ -75,7 +75,7 @@ describe('a member that was asked to shut down', () => {
     },
   );
 
-  it('if several members shut down together, at least one stops without waiting, and the members that stay up keep their quorum', () => {
+  it('if several members shut down together, at least one stops without waiting, and the members that stay up keep their quorum', async () => {
     const anyStopping = fc.subarray(FIVE, { minLength: 1 });
     const property = fc.property(anyStopping, fc.constantFrom(...FIVE), (stopping, leader) => {
       const peers = FIVE.map((id) =>
@@ -92,7 +92,7 @@ describe('a member that was asked to shut down', () => {
         proceeding.length > 0 && (stopping.length === FIVE.length || FIVE.length - proceeding.length >= 3)
       );
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });
 
@@ -148,7 +148,7 @@ describe('the "hold" command, which stops a server for maintenance', () => {
     },
   );
 
-  it('if the command runs on several members at once, it stops as many servers as possible without losing quorum', () => {
+  it('if the command runs on several members at once, it stops as many servers as possible without losing quorum', async () => {
     const schedules = fc.array(fc.constantFrom(...FIVE), { maxLength: 120, size: 'max' });
     const requests = fc.subarray(FIVE, { minLength: 1 });
     const property = fc.property(requests, fc.constantFrom(...FIVE), schedules, (ids, leader, schedule) => {
@@ -159,7 +159,7 @@ describe('the "hold" command, which stops a server for maintenance', () => {
        */
       function* runHold(myid: number) {
         states.set(myid, 'holds');
-        for (let kind = 'wait'; kind === 'wait'; ) {
+        for (let kind = 'wait'; kind === 'wait';) {
           const peers: Peer[] = [];
           for (const id of FIVE.filter((each) => each !== myid)) {
             yield;
@@ -177,6 +177,6 @@ describe('the "hold" command, which stops a server for maintenance', () => {
       expect([...states.values()]).not.toContain('holds');
       expect([...states.values()].filter((state) => state === 'stops')).toHaveLength(Math.min(2, ids.length));
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });

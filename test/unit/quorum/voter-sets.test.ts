@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   chooseBootstrapVoters,
@@ -37,8 +37,8 @@ function allQuorumsOverlap(
 }
 
 describe('choosing which members without data may vote', () => {
-  it('after a safe change of the voters, the chosen members cannot form a quorum that shares no member with an old quorum', () => {
-    fc.assert(
+  it('after a safe change of the voters, the chosen members cannot form a quorum that shares no member with an old quorum', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...voterSets), fc.constantFrom(...voterSets), (list, previousVoters) => {
         fc.pre(classifyVoterChange(list, new Set(previousVoters)) === 'safe');
         expect(

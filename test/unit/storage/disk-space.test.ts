@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDataDirListing } from '../../../src/storage/data-files.ts';
 import {
@@ -27,10 +27,10 @@ describe('disk space monitoring', () => {
     },
   );
 
-  it('the disk space rating (ample, low or full) never improves when free space shrinks', () => {
+  it('the disk space rating (ample, low or full) never improves when free space shrinks', async () => {
     const order = ['ample', 'low', 'full'];
     const size = fc.integer({ min: 16, max: 4_096 }).map((mib) => mib * MIB);
-    fc.assert(
+    await fc.assert(
       fc.property(size, fc.nat(512), fc.nat(), fc.nat(), (sizeBytes, snapshotMib, one, other) => {
         const pressureAt = (free: number) =>
           order.indexOf(

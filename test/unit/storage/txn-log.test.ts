@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32 } from '../../../src/storage/snapshot-header.ts';
 import { hasValidChecksum, parseLog } from '../../../src/storage/txn-log.ts';
@@ -16,8 +16,8 @@ function parse(log: Buffer, chunkBytes = log.length) {
   return { ending: parseLog(chunks, ({ zxid }) => zxids.push(zxid)), zxids };
 }
 
-it('the Adler-32 checksum equals the one from zlib, however the input is split into chunks', () => {
-  fc.assert(
+it('the Adler-32 checksum equals the one from zlib, however the input is split into chunks', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 20_000 }), { maxLength: 4 }), (parts) => {
       const sum = new Adler32();
       for (const part of parts) sum.add(part);

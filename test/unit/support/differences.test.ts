@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listTreeDifferences } from '../../support/differences.ts';
 
@@ -18,8 +18,8 @@ const { tree } = fc.letrec((tie) => ({
   mapping: fc.dictionary(fc.constantFrom('name', 'p', 'q'), tie('tree'), { noNullPrototype: true }),
 }));
 
-it('listTreeDifferences loses no information: two objects give the same diff against a baseline only if they are equal', () => {
-  fc.assert(
+it('listTreeDifferences loses no information: two objects give the same diff against a baseline only if they are equal', async () => {
+  await fc.assert(
     fc.property(tree, tree, tree, (whole, one, other) => {
       const isSame = isDeepStrictEqual(listTreeDifferences(whole, one), listTreeDifferences(whole, other));
       return isSame === isDeepStrictEqual(one, other);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   escapeAndJoinLines,
@@ -30,8 +30,8 @@ describe('escaping control characters', () => {
     },
   );
 
-  it('escaped text has no invisible characters, fits the length limit, and does not change when it is escaped again', () => {
-    fc.assert(
+  it('escaped text has no invisible characters, fits the length limit, and does not change when it is escaped again', async () => {
+    await fc.assert(
       fc.property(arbitraryUnicodeText(), fc.integer({ min: 1, max: 40 }), (text, maxLength) => {
         const escaped = escapeControlChars(text, maxLength);
         return (
@@ -55,8 +55,8 @@ describe('escaping control characters', () => {
 });
 
 describe('escaping control characters in JSON', () => {
-  it('escaped JSON parses back to the same values and has no invisible characters other than its own line breaks', () => {
-    fc.assert(
+  it('escaped JSON parses back to the same values and has no invisible characters other than its own line breaks', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(arbitraryUnicodeText(), arbitraryUnicodeText()),
         fc.constantFrom(0, 2),

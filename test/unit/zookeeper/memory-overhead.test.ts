@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkHeapFitsMemory } from '../../../src/config/validation/jvm/heap.ts';
 import { explainExit } from '../../../src/supervisor/diagnosis/exit-codes.ts';
@@ -42,9 +42,9 @@ describe('reserving memory for the JVM outside the heap', () => {
     },
   );
 
-  it('the configuration check and the diagnosis of an OOM kill agree on whether a heap is too large for the memory limit', () => {
+  it('the configuration check and the diagnosis of an OOM kill agree on whether a heap is too large for the memory limit', async () => {
     const mib = (min: number) => fc.integer({ min, max: 16_384 }).map((count) => count * MIB);
-    fc.assert(
+    await fc.assert(
       fc.property(mib(256), mib(64), fc.boolean(), (limit, heap, usesNetty) => {
         const { check, diagnosis } = isHeapTooLarge(limit, heap, usesNetty);
         return check === diagnosis;

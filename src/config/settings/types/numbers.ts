@@ -62,8 +62,7 @@ export const duration: ValueType<number> = defineValueType(
 );
 
 export type HeapSize =
-  | { readonly kind: 'bytes'; readonly bytes: number }
-  | { readonly kind: 'share'; readonly percent: number };
+  { readonly kind: 'bytes'; readonly bytes: number } | { readonly kind: 'share'; readonly percent: number };
 
 const KIB = 1_024;
 const BYTES_PER_UNIT = { '': 1, k: KIB, m: KIB ** 2, g: KIB ** 3, t: KIB ** 4 } as const;

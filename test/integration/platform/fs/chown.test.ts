@@ -154,7 +154,7 @@ describe.skipIf(process.getuid?.() !== 0)('changing the owner of a data director
     const sawBothOutcomes = () => seen.given > 0 && seen.refused > 0;
     // Run for 2 seconds. On a busy machine, continue for up to 20 seconds until the chown has both succeeded and failed
     // at least once.
-    for (const start = Date.now(); Date.now() < start + (sawBothOutcomes() ? 2_000 : 20_000); ) {
+    for (const start = Date.now(); Date.now() < start + (sawBothOutcomes() ? 2_000 : 20_000);) {
       try {
         chownTree(data, account);
         seen.given += 1;

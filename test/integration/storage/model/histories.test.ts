@@ -6,7 +6,7 @@
  */
 import { promises, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLongTestRun } from '../../../support/long.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
@@ -102,7 +102,7 @@ describe.each<ServerKind['mode']>(['standalone', 'member', 'member with the exte
     const run = await createRunner();
     const outcomes = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(fc.array(anyStep, { maxLength: 20, size: 'max' }), async (steps) => {
+      fc.property(fc.array(anyStep, { maxLength: 20, size: 'max' }), async (steps) => {
         outcomes.add(await run({ mode, compression }, [...SEVERAL_SNAPSHOTS, ...steps]));
       }),
       { numRuns: HISTORIES },

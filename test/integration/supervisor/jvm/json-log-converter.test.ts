@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { JsonLogConverter } from '../../../../src/supervisor/jvm/json-log-converter.ts';
 import { arbitraryUnicodeText } from '../../../support/hostile-strings.ts';
@@ -67,10 +67,10 @@ describe('converting JVM output to JSON', () => {
     ]);
   });
 
-  it('the converter loses no event or character, whatever the content and wherever the input is split into chunks', () => {
+  it('the converter loses no event or character, whatever the content and wherever the input is split into chunks', async () => {
     const text = arbitraryUnicodeText().map((each) => each.toWellFormed());
     const event = fc.record({ message: text, stack: text.map((some) => some.trimEnd()) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(event, { minLength: 1, maxLength: 8 }),
         fc.array(fc.nat(5_000), { maxLength: 12 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bitnamiRules, CONFLUENT_KEYS, dockerLibraryRules, type ZooCfgModel } from './image-models.ts';
 
 type Environment = Readonly<Record<string, string>>;

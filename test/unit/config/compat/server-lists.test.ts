@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import type { ResolveOptions } from '../../../../src/config/sources.ts';
@@ -150,8 +150,8 @@ describe('a server list is used, or the start is refused', () => {
     const from = fc.constantFrom(undefined, undefined, 'bitnami', 'docker-library', 'confluent');
     let startedCount = 0;
     await fc.assert(
-      fc.asyncProperty(containerWithList, volume, from, async (...input) => {
-        const { config, findings } = await resolveContainer(...input);
+      fc.property(containerWithList, volume, from, async (container, volume, from) => {
+        const { config, findings } = await resolveContainer(container, volume, from);
         if (config === undefined) return void expect(hasErrors(findings)).toBe(true);
         startedCount++;
         expect(config.ensemble.members).toHaveLength(3);
@@ -163,7 +163,7 @@ describe('a server list is used, or the start is refused', () => {
 
   it('check --manifest reports an error for each such mix that the start refuses', async () => {
     await fc.assert(
-      fc.asyncProperty(containerWithList, fc.constantFrom(...DATA_DIRS), async (container, volume) => {
+      fc.property(containerWithList, fc.constantFrom(...DATA_DIRS), async (container, volume) => {
         const { config } = await resolveContainer(container, volume);
         fc.pre(config === undefined);
         const results = await checkManifests(container, volume);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ConfigResolution, resolveConfig } from '../../../../src/config/resolve.ts';
 import { findVariableForZooCfgKey, settingEntries } from '../../../../src/config/settings/table.ts';
@@ -96,7 +96,7 @@ function mentionsKey({ subject, problem }: Finding, key: string): boolean {
 describe.each(images)('compatibility with the $image ZooKeeper image', ({ image, rules, data }) => {
   it('given the same random variables, zk-entrypoint generates the same zoo.cfg as that image, or reports each difference', async () => {
     await fc.assert(
-      fc.asyncProperty(arbitraryEnvironment(image), async (environment) => {
+      fc.property(arbitraryEnvironment(image), async (environment) => {
         const prepared = await resolveFor(environment, data);
         expect(prepared.unvalidatedConfig).toBeDefined();
         expect(findUnreportedDifferences(rules(environment), prepared)).toEqual([]);

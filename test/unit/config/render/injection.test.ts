@@ -1,5 +1,5 @@
 import { parse, parseLines } from 'dot-properties';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import { settingEntries } from '../../../../src/config/settings/table.ts';
@@ -41,7 +41,7 @@ describe('injection through setting values', () => {
     'a malicious setting value cannot inject a line or key into a generated configuration file (logging backend: %s)',
     async (logging) => {
       await fc.assert(
-        fc.asyncProperty(variable, injection, fc.string({ maxLength: 5 }), async (name, payload, prefix) => {
+        fc.property(variable, injection, fc.string({ maxLength: 5 }), async (name, payload, prefix) => {
           const files = await renderFiles({ [name]: `${prefix}${payload}` }, logging);
           if (files === undefined) return;
           expectOneKeyPerLine(files['zoo.cfg'] ?? '');

@@ -1,5 +1,5 @@
 import { parseLines } from 'dot-properties';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatPropertyLine } from '../../../../src/config/render/properties.ts';
 import { arbitraryUnicodeText } from '../../../support/hostile-strings.ts';
@@ -26,8 +26,8 @@ describe('formatPropertyLine', () => {
     },
   );
 
-  it('any key and value that formatPropertyLine writes is read back unchanged by a .properties parser', () => {
-    fc.assert(
+  it('any key and value that formatPropertyLine writes is read back unchanged by a .properties parser', async () => {
+    await fc.assert(
       fc.property(
         text.filter((key) => key !== ''),
         text,
@@ -44,7 +44,9 @@ describe('formatPropertyLine', () => {
     );
   });
 
-  it('a formatted line contains only printable ASCII, so the file encoding does not matter', () => {
-    fc.assert(fc.property(text, text, (key, value) => /^[\x20-\x7e]*$/.test(formatPropertyLine(key, value))));
+  it('a formatted line contains only printable ASCII, so the file encoding does not matter', async () => {
+    await fc.assert(
+      fc.property(text, text, (key, value) => /^[\x20-\x7e]*$/.test(formatPropertyLine(key, value))),
+    );
   });
 });

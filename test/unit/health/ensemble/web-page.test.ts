@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
 import { type MemberDetails, selectDetails } from '../../../../src/health/ensemble/member-details.ts';
@@ -100,8 +100,10 @@ describe('HTML escaping', () => {
     expect(html`${html`<b>${1}</b>`}${[html`<i></i>`]}${undefined}`.text).toBe('<b>1</b><i></i>');
   });
 
-  it('escapeHtml replaces every character that could close a tag or an attribute, and every invisible character', () => {
-    fc.assert(fc.property(arbitraryUnicodeText(), (text) => !/[<>"'\0\u202e\n]/.test(escapeHtml(text))));
+  it('escapeHtml replaces every character that could close a tag or an attribute, and every invisible character', async () => {
+    await fc.assert(
+      fc.property(arbitraryUnicodeText(), (text) => !/[<>"'\0\u202e\n]/.test(escapeHtml(text))),
+    );
     const unsafe = /[<>"'\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/u;
     const notEscaped: string[] = [];
     for (let codePoint = 0; codePoint <= 0x10ffff; codePoint += 1) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { includesMember, listConfigVoterIds } from '../../../../src/config/ensemble/dynamic-config.ts';
 import {
@@ -129,21 +129,21 @@ const anyHistory = fc
   .map(([prefix, steps]) => [...prefix, ...steps]);
 
 describe('random sequences of reconfigs, network partitions, crashes and restarts', () => {
-  it('a simulated ensemble with dynamic membership never has two quorums and never loses an acknowledged write', () => {
-    fc.assert(
+  it('a simulated ensemble with dynamic membership never has two quorums and never loses an acknowledged write', async () => {
+    await fc.assert(
       fc.property(anyHistory, (steps) => runHistory(steps, decideStartMode).problem === undefined),
       { numRuns: RUNS },
     );
   });
 
-  it('the generated sequences cover ensembles of one to five voters and the decisions to bootstrap, join, resume and wait', () => {
+  it('the generated sequences cover ensembles of one to five voters and the decisions to bootstrap, join, resume and wait', async () => {
     const seen = new Set<string>();
     const recordingRule: StartRule = (input) => {
       const decision = decideStartMode(input);
       seen.add(decision.kind === 'wait' ? `wait ${decision.reason}` : decision.kind);
       return decision;
     };
-    for (const steps of fc.sample(anyHistory, { numRuns: 3_000, seed: 7 })) {
+    for (const steps of await fc.sample(anyHistory, { numRuns: 3_000, seed: 7 })) {
       const { cluster } = runHistory(steps, recordingRule);
       for (const { config } of findAllQuorums(cluster)) seen.add(`${listConfigVoterIds(config).length} vote`);
     }

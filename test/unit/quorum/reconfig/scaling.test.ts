@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Member } from '../../../../src/config/ensemble/member.ts';
 import {
@@ -54,7 +54,7 @@ it.each([
   ).toEqual(commands);
 });
 
-it('an advised command removes only members that are gone, in whichever member it runs', () => {
+it('an advised command removes only members that are gone, in whichever member it runs', async () => {
   // Another cluster can have a StatefulSet with the same name.
   const all = [...PODS, member(11, 'zk-0.other'), member(12, 'zk-1.other'), member(20, '10.0.0.20')];
   const goneIds = fc.subarray(all.map(({ id }) => id));
@@ -67,5 +67,5 @@ it('an advised command removes only members that are gone, in whichever member i
         expect(gone).toEqual(expect.arrayContaining(removed));
       }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Peer } from '../../../../src/quorum/peer.ts';
 import { planRestart, type RestartInput, type RestartStep } from '../../../../src/quorum/restart/plan.ts';
@@ -321,7 +321,7 @@ it.each<[string, string, string, Options?]>([
   },
 );
 
-it('a rolling restart deletes the pod of a running member only if the other serving voters form a majority', () => {
+it('a rolling restart deletes the pod of a running member only if the other serving voters form a majority', async () => {
   const state = fc.constantFrom(
     'follower',
     'follower',
@@ -342,7 +342,7 @@ it('a rolling restart deletes the pod of a running member only if the other serv
     expect(pods[index]).not.toContain('restarted');
     if (pods[index] !== 'crashed') expect(voting.length).toBeGreaterThan(pods.length / 2);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 it('a rolling restart rejects a pod listing that was cut off before its end', () => {

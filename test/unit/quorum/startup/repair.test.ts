@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumSize } from '../../../../src/config/ensemble/member.ts';
 import type { FindingCode } from '../../../../src/findings/catalog.ts';
@@ -109,12 +109,12 @@ describe('automatic repair of corrupt data by syncing from the leader', () => {
     expect(decideFor(1, healthy, { self: { id: 9, voters: [1, 2, 3] } })).toMatchObject({ kind: 'never' });
   });
 
-  it('for any combination of peer states, at most one member repairs its data, and only while the others have a quorum', () => {
+  it('for any combination of peer states, at most one member repairs its data, and only while the others have a quorum', async () => {
     const anyStates = fc
       .integer({ min: 1, max: 6 })
       .chain((others) => fc.array(fc.constantFrom(...STATES), { minLength: others, maxLength: others }));
     let repaired = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyStates, fc.nat(6), (states, seed) => {
         const id = (seed % (states.length + 1)) + 1;
         if (decideFor(id, states).kind !== 'repair') return;
@@ -137,12 +137,12 @@ describe('automatic repair of corrupt data by syncing from the leader', () => {
 });
 
 describe('automatic repair of corrupt data when a peer lies', () => {
-  it('one peer that falsely claims to be serving cannot trigger a data repair while the ensemble has no quorum', () => {
+  it('one peer that falsely claims to be serving cannot trigger a data repair while the ensemble has no quorum', async () => {
     const anyServing = fc
       .integer({ min: 2, max: 6 })
       .chain((others) => fc.array(fc.boolean(), { minLength: others, maxLength: others }));
     let repaired = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyServing, fc.nat(6), fc.nat(5), (serving, seed, liar) => {
         const size = serving.length + 1;
         // An honest peer can be serving only if enough peers are up to form a quorum without the member that

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   classifyJvmExit,
@@ -121,9 +121,9 @@ describe('the termination message of the container', () => {
     expect(formatTerminationMessage(baseReason, 0)).toBe('');
   });
 
-  it('a message that exceeds the size limit is cut after the last complete character that fits', () => {
+  it('a message that exceeds the size limit is cut after the last complete character that fits', async () => {
     const text = arbitraryUnicodeText(200);
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.nat(300), (meaning, maxBytes) => {
         // UTF-8 encoding turns an unpaired surrogate into U+FFFD, so toWellFormed() does the same to both
         // strings before they are compared.

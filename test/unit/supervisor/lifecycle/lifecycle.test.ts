@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ignoredSignals } from '../../../../src/supervisor/lifecycle/signals.ts';
 import { NO_WAITS, simulate } from './simulate.ts';
@@ -177,7 +177,7 @@ const anyBudgets = fc.record({
 });
 
 describe('the lifecycle of the supervisor under random sequences of events', async () => {
-  const orders = fc.sample(fc.tuple(anyOrder, anyBudgets), { numRuns: 5_000, seed: 1 });
+  const orders = await fc.sample(fc.tuple(anyOrder, anyBudgets), { numRuns: 5_000, seed: 1 });
   const runs = await Promise.all(orders.map(([events, budgets]) => simulate(events, budgets)));
   const traces = runs.map(({ text }) => text);
 
