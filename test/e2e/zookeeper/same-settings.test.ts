@@ -82,7 +82,10 @@ const DELIBERATE_DIFFERENCES = [
   // Our logging configuration reads it, and zkServer.sh has none here.
   'console.threshold',
   // The extension's connection factories have fields of their own, and look for the files of newer versions too.
-  /^Extended\w+Factory#|^ssl\.server\.trustStore\.(location|passwordPath)$/,
+  /^Extended\w+Factory#/,
+  ...['ssl.server.trustStore.location', 'ssl.server.trustStore.passwordPath'].filter(
+    (key) => !isKeySupportedBy(version, key),
+  ),
   // Not settings, but the state of a run.
   /^QuorumPeer#(start_fle|end_fle|electionTimeTaken|unavailableStartTime|acceptedEpoch|currentEpoch|leaderAddress)$/,
   /^JvmPauseMonitor#(numGc|totalGc)/,
