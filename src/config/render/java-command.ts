@@ -1,6 +1,7 @@
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { getExtensionJar } from '../extension.ts';
+import { isRemovedJvmFlag } from '../removed-jvm-flags.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -47,6 +48,8 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
+      // Leaving the flag out would not do, because it may be in a file or in a variable that Java reads itself.
+      ...(input.flags?.some(isRemovedJvmFlag) ? ['-XX:+IgnoreUnrecognizedVMOptions'] : []),
       ...buildExtensionFlags(input),
       '-cp',
       // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.

@@ -17,6 +17,7 @@ describe('the `check` command with a real JVM', () => {
     [{ JVMFLAGS: '-Xms3g' }, 'ZK-MEMORY-003'],
     [{ JVMFLAGS: '-XX:+UseG1GC', JAVA_TOOL_OPTIONS: '-XX:+UseSerialGC' }, 'ZK-JVM-009'],
     [{ JVMFLAGS: '-Xss1k' }, 'ZK-JVM-009'],
+    [{ JVMFLAGS: '-XX:MaxRAMFraction=2 -Xss1k' }, 'ZK-JVM-009'],
     [{ JVMFLAGS: '--add-modules missing' }, 'ZK-JVM-009'],
     [{ JVMFLAGS: '-unknown' }, 'ZK-JVM-009'],
     [{ JVMFLAGS: '@/missing/flags' }, 'ZK-JVM-009'],
@@ -39,6 +40,16 @@ describe('the `check` command with a real JVM', () => {
       expect((await member.waitForExit()).status).toBeGreaterThan(0);
     },
   );
+
+  it.each<Variables>([
+    { JVMFLAGS: '-XX:MaxRAMFraction=2 -XX:-UseCounterDecay -Xfuture' },
+    { JAVA_TOOL_OPTIONS: '-XX:G1ConcRefinementGreenZone=1' },
+  ])('flags that Java 21 accepted do not keep the server from starting (settings: %j)', async (env) => {
+    const member = await createMember();
+    expect(await member.run(['check'], { env })).toMatchObject({ exitCode: 0 });
+    member.start({ env });
+    await waitForServingMembers(member);
+  });
 
   it('flags in KAFKA_JVM_PERFORMANCE_OPTS that Java rejects are left out with a warning, and the others apply', async () => {
     const member = await createMember();

@@ -1,3 +1,4 @@
+import { isRemovedJvmFlag } from '../../removed-jvm-flags.ts';
 import { buildDefaultJvmFlags } from '../../render/java-command.ts';
 import { maskJvmArguments } from '../../render/mask-values.ts';
 import { MASK } from '../../settings/mask.ts';
@@ -44,6 +45,13 @@ export function listJvmArguments({ settings, jvm, podFiles }: JvmInput): readonl
     ...listArgumentsOfSource('JVMFLAGS', settings.jvmFlags),
     ...listArgumentsOfSource('_JAVA_OPTIONS', splitVariable('_JAVA_OPTIONS')),
   ];
+}
+
+/** Lists the user's arguments that Java has to accept. The server's JVM is told to ignore removed flags. */
+export function listArgumentsToTest(input: JvmInput): JvmArgument[] {
+  return listJvmArguments(input).filter(
+    ({ argument, source }) => source !== 'generated' && !isRemovedJvmFlag(argument),
+  );
 }
 
 /**

@@ -1,7 +1,7 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { maskJvmArguments } from '../../render/mask-values.ts';
 import { MASK } from '../../settings/mask.ts';
-import { getSourceVariable, type JvmArgument, type JvmInput, listJvmArguments } from './command-line.ts';
+import { getSourceVariable, type JvmArgument, type JvmInput, listArgumentsToTest } from './command-line.ts';
 
 /** Runs `java` with these arguments and returns its output, or undefined if it could not be run. */
 export type RunJava = (args: readonly string[]) => Promise<string | undefined>;
@@ -40,9 +40,7 @@ export async function findRejectedFlags(input: JvmInput, runJava: RunJava): Prom
 /** Asks Java which flags it rejects. Java is run only if the user has set a flag that can be tested. */
 export async function listRejectedFlags(input: JvmInput, runJava: RunJava): Promise<RejectedFlag[]> {
   const rejectedFlags: RejectedFlag[] = [];
-  let remainingArguments = listJvmArguments(input).filter(
-    ({ argument, source }) => source !== 'generated' && TESTABLE_FLAG.test(argument),
-  );
+  let remainingArguments = listArgumentsToTest(input).filter(({ argument }) => TESTABLE_FLAG.test(argument));
   while (remainingArguments.length > 0) {
     const output = await runJava([...remainingArguments.map(({ argument }) => argument), SENTINEL_FLAG]);
     const outputLines = (output ?? '').split('\n');

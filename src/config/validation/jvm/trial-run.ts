@@ -7,7 +7,7 @@ import {
   isBeforeGeneratedFlags,
   type JvmArgument,
   type JvmInput,
-  listJvmArguments,
+  listArgumentsToTest,
 } from './command-line.ts';
 import { maskFlagValue } from './rejected-flags.ts';
 
@@ -39,7 +39,7 @@ export async function findTrialRunFailure(
   input: JvmInput & Pick<ValidationInput, 'heapBytes'>,
   tryJava: TryJava,
 ): Promise<Finding[]> {
-  const userArguments = listJvmArguments(input).filter(({ source }) => source !== 'generated');
+  const userArguments = listArgumentsToTest(input);
   const supportsJavaModules = (input.jvm.java ?? 0) >= 9;
   const trialArguments = userArguments.flatMap((argument): JvmArgument[] => {
     // An argument without a dash is the value of the preceding option.
