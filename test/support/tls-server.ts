@@ -16,6 +16,7 @@ import { type ConnectionOptions, connect } from 'node:tls';
 import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseMntr } from '../../src/zookeeper/four-letter/mntr.ts';
 import { sendFourLetterCommand } from '../../src/zookeeper/io/four-letter-client.ts';
+import { isAtLeast } from '../../src/zookeeper/version.ts';
 import { createLocalEnsemble, type LocalEnsemble } from './local-ensemble/ensemble.ts';
 import type { Launcher } from './local-ensemble/launch.ts';
 import type { LocalMember } from './local-ensemble/member.ts';
@@ -32,6 +33,9 @@ import {
 import { int, long } from './transactions.ts';
 
 export const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
+/** ZooKeeper 3.9.0 to 3.9.3, which differ from both older and newer versions. */
+export const isEarly39 =
+  isAtLeast(getTestZooKeeperVersion(), '3.9.0') && !isAtLeast(getTestZooKeeperVersion(), '3.9.4');
 export const hasBoringSsl = readdirSync(join(getTestZooKeeperHome(), 'lib')).some((name) =>
   name.includes('boringssl'),
 );

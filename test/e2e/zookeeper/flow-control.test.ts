@@ -1,6 +1,7 @@
 /** Greedy clients on small members. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { GREEDY_REQUESTS } from '../../support/greedy-requests.ts';
 import {
   ALL_SETUPS,
@@ -18,7 +19,12 @@ import {
   SlowLink,
 } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
-import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  getTestZooKeeperVersion,
+  startMembers,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
 import { getClientAddress, PacketConnection } from '../../support/session-swarm.ts';
 import { hasExtension, readCounter } from '../../support/tls-server.ts';
 import { int, text } from '../../support/transactions.ts';
@@ -216,6 +222,8 @@ describe.runIf(hasExtension)('a Netty server', () => {
       SERVER_JVMFLAGS: [
         '-Dio.netty.maxDirectMemory=16000 -Dio.netty.allocator.type=unpooled',
         '-Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/java.nio=ALL-UNNAMED',
+        // On Java 21 and later, the Netty of ZooKeeper 3.8.0 ignores its own limit. Later ones cannot start with this one.
+        isAtLeast(getTestZooKeeperVersion(), '3.8.1') ? '' : '-XX:MaxDirectMemorySize=16000',
       ].join(' '),
     });
     const ensemble = await startMembers({ size: 1, launch });

@@ -4,12 +4,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { SaslUser } from '../../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { queryMemberProbe, stop } from '../../support/local-ensemble/member-actions.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import {
   fetchMemberFindingCodes,
   getTestZooKeeperHome,
+  getTestZooKeeperVersion,
   restartMemberAndWait,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -93,10 +95,7 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
         stdout: expect.stringMatching(/^Degraded: 3 of 3 voters.*ZK-TLS-/s),
       });
       secure.certify(first);
-      // Before ZooKeeper 3.8.5, the client port does not reload its certificate (client.certReload).
-      if (getTestZooKeeperHome().includes('3.8.0'))
-        await expect.poll(() => fetchMemberFindingCodes(first)).toContain('ZK-TLS-011');
-      else await expect.poll(async () => (await sendRuok(first)).serial).not.toBe(serial);
+      await expect.poll(async () => (await sendRuok(first)).serial).not.toBe(serial);
     });
 
     it('a member with the wrong quorum SASL password cannot join, and the other members keep serving', async () => {
@@ -116,7 +115,9 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       await restartMemberAndWait(third);
     });
 
-    it('a member whose certificate the others do not trust says so', async () => {
+    // ZooKeeper 3.8.0 uses TLS 1.2, where the member sees only a broken pipe or an unspecific handshake failure.
+    const usesTls13 = isAtLeast(getTestZooKeeperVersion(), '3.8.1');
+    it.runIf(usesTls13)('a member whose certificate the others do not trust says so', async () => {
       const [, , third] = secure.ensemble.members;
       await stop(third);
       const issuer = new TestCertificateAuthority('other');

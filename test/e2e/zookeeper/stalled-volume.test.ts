@@ -15,7 +15,7 @@ import {
   startHangableMembers,
   startWriter,
 } from '../../support/stalled-members.ts';
-import { hasExtension, readCounter } from '../../support/tls-server.ts';
+import { hasExtension, isEarly39, readCounter } from '../../support/tls-server.ts';
 
 async function open({ host, port }: LocalMember): Promise<PipeliningClient> {
   const client = await PipeliningClient.open({ host, port });
@@ -148,7 +148,8 @@ it.runIf(hasExtension)(
   },
 );
 
-it.runIf(hasExtension)(
+// In 3.9.0 to 3.9.3, a snapshot holds the server's monitor, so ZooKeeper blocks before the extension can step down.
+it.runIf(hasExtension && !isEarly39)(
   'a leader that has stopped does not keep its followers while its snapshot hangs',
   async () => {
     const ensemble = await startHangableMembers(3, {

@@ -19,6 +19,7 @@ import {
   hasBoringSsl,
   hasExtension,
   identify,
+  isEarly39,
   startTlsServers,
   type TlsServers,
 } from '../../support/tls-server.ts';
@@ -218,7 +219,10 @@ describe.runIf(hasExtension)('a server', () => {
       flags: `-Down.keyStore=${join(pki.directory, 'supplied.pem')}`,
     });
     await expectJdk(withSupplier);
-    expect(await exchangeOverTls(withSupplier.address, client, 'ruok')).toMatchObject({ server: 'supplied' });
+    // The client port of ZooKeeper 3.9.3 ignores the supplier, also without the extension.
+    expect(await exchangeOverTls(withSupplier.address, client, 'ruok')).toMatchObject({
+      server: isEarly39 ? 'server' : 'supplied',
+    });
 
     const factory = 'own.OwnFactory';
     const withFactory = await start({ env: { ZK_HOME: home }, config: { serverCnxnFactory: factory } });

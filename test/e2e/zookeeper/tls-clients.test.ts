@@ -13,11 +13,15 @@ import {
   hasBoringSsl,
   hasExtension,
   identify,
+  isEarly39,
   openTcp,
   readCounter,
   startTlsServers,
   type TlsServers,
 } from '../../support/tls-server.ts';
+
+/** By default, ZooKeeper 3.9.3 accepts only TLS 1.3, also without the extension. */
+const PROTOCOLS = isEarly39 ? (['TLSv1.3'] as const) : (['TLSv1.2', 'TLSv1.3'] as const);
 
 const pki = createPki();
 pki.issue('rsa', { issuer: 'ca', key: 'rsa:2048', subject: '/O=Shop, Inc./CN=rsa' });
@@ -200,7 +204,7 @@ describe.runIf(hasExtension)('the TLS port', () => {
       expect(signWithSha1(server)).toBe(signWithSha1(plain));
     });
 
-    it.each(['TLSv1.2', 'TLSv1.3'] as const)('resumes no session with %s', async (maxVersion) => {
+    it.each(PROTOCOLS)('resumes no session with %s', async (maxVersion) => {
       const first = await exchangeOverTls(
         server.address,
         fromNewAddress({ ...pki.read('client'), maxVersion }),
@@ -238,7 +242,7 @@ describe.runIf(hasExtension)('the TLS port', () => {
     });
   });
 
-  it('refuses a signature with SHA-1 if the JDK is one that disables it', async () => {
+  it.skipIf(isEarly39)('refuses a signature with SHA-1 if the JDK is one that disables it', async () => {
     const javaHome = copyJavaHome(pki, 'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, rsa_pkcs1_sha1');
     const server = await startTlsServers(pki, { flags: `${AS_IF_BUSY} -Djava.home=${javaHome}` });
     onTestFinished(() => server.close());
