@@ -1,5 +1,7 @@
 package zkentrypoint.tls;
 
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -8,6 +10,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** ZooKeeper's trust manager, whose errors also name the {@link ClientSubject}. */
 final class ReportingTrustManager extends X509ExtendedTrustManager {
+  /** X509_V_ERR_CERT_REJECTED, for which BoringSSL sends the alert bad_certificate. */
+  private static final int CERTIFICATE_REJECTED = 28;
+
   private final X509ExtendedTrustManager delegate;
 
   ReportingTrustManager(X509ExtendedTrustManager delegate) {
@@ -21,7 +26,9 @@ final class ReportingTrustManager extends X509ExtendedTrustManager {
       delegate.checkClientTrusted(chain, authType, engine);
     } catch (CertificateException error) {
       ClientSubject.attach(error, chain);
-      throw error;
+      if (!(engine instanceof ReferenceCountedOpenSslEngine)) throw error;
+      // Without a code, the client would get the alert internal_error, and take the server for broken.
+      throw new OpenSslCertificateException(error.getMessage(), error, CERTIFICATE_REJECTED);
     }
   }
 

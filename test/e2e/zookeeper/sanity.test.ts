@@ -11,6 +11,7 @@ import { CA_EXTENSION, createOpensslWorkspace } from '../../support/openssl.ts';
 import { createEntrypointLaunch, getTestZooKeeperVersion, startMembers } from '../../support/real-members.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { findClosedPort } from '../../support/tcp-servers.ts';
+import { AS_IF_BUSY, AS_IF_QUIET } from '../../support/tls-server.ts';
 
 type Variables = Record<string, string>;
 
@@ -24,7 +25,7 @@ async function startServer(variables: Variables) {
   return ensemble.members[0];
 }
 
-async function startTlsServer(extensions: string[], mode: string) {
+async function startTlsServer(extensions: string[], mode: string, JVMFLAGS = '') {
   const directory = createTempDirectory();
   issue('tls', { issuer: 'ca', extensions });
   mountSecret(
@@ -32,6 +33,7 @@ async function startTlsServer(extensions: string[], mode: string) {
     Object.fromEntries(['tls.crt', 'tls.key', 'ca.crt'].map((file) => [file, text(file)])),
   );
   const member = await startServer({
+    JVMFLAGS,
     ZK_CLIENT_TLS: mode,
     ZK_CLIENT_TLS_DIR: directory,
     ZK_TLS_WORK_DIR: join(directory, 'work'),
@@ -60,8 +62,11 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('with TLS', () => {
     });
   });
 
-  it('says that it has used plaintext if it has no client certificate', async () => {
-    const sanity = await startTlsServer([OWN_NAME, 'extendedKeyUsage=serverAuth'], 'both');
+  it.each([
+    ['quiet', AS_IF_QUIET],
+    ['busy', AS_IF_BUSY],
+  ])('says that it has used plaintext if it has no client certificate for a %s server', async (_, flags) => {
+    const sanity = await startTlsServer([OWN_NAME, 'extendedKeyUsage=serverAuth'], 'both', flags);
     expect(await sanity()).toEqual({ exitCode: 0, notTested: [expect.stringMatching(/^TLS on /)] });
   });
 });
