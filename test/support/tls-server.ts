@@ -33,7 +33,7 @@ import {
 import { int, long } from './transactions.ts';
 
 export const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
-/** ZooKeeper 3.9.0 to 3.9.3, which differ from both older and newer versions. */
+/** True for ZooKeeper 3.9.0 to 3.9.3. Each test that checks this says how those versions differ. */
 export const isEarly39 =
   isAtLeast(getTestZooKeeperVersion(), '3.9.0') && !isAtLeast(getTestZooKeeperVersion(), '3.9.4');
 export const hasBoringSsl = readdirSync(join(getTestZooKeeperHome(), 'lib')).some((name) =>

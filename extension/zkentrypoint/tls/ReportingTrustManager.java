@@ -27,7 +27,7 @@ final class ReportingTrustManager extends X509ExtendedTrustManager {
     } catch (CertificateException error) {
       ClientSubject.attach(error, chain);
       if (!(engine instanceof ReferenceCountedOpenSslEngine)) throw error;
-      // Without a code, the client would get the alert internal_error, and take the server for broken.
+      // Without an error code, BoringSSL would send the alert internal_error, which suggests a fault in the server.
       throw new OpenSslCertificateException(error.getMessage(), error, CERTIFICATE_REJECTED);
     }
   }

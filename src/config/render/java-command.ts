@@ -48,7 +48,8 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
-      // Leaving the flag out would not do, because it may be in a file or in a variable that Java reads itself.
+      // Java is told to ignore flags that it no longer has. They cannot be filtered out here, because they may come from
+      // an argument file or from JAVA_TOOL_OPTIONS.
       ...(input.flags?.some(isRemovedJvmFlag) ? ['-XX:+IgnoreUnrecognizedVMOptions'] : []),
       ...buildExtensionFlags(input),
       '-cp',

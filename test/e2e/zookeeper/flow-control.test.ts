@@ -222,7 +222,8 @@ describe.runIf(hasExtension)('a Netty server', () => {
       SERVER_JVMFLAGS: [
         '-Dio.netty.maxDirectMemory=16000 -Dio.netty.allocator.type=unpooled',
         '-Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/java.nio=ALL-UNNAMED',
-        // On Java 21 and later, the Netty of ZooKeeper 3.8.0 ignores its own limit. Later ones cannot start with this one.
+        // On Java 21 and later, the Netty of ZooKeeper 3.8.0 ignores io.netty.maxDirectMemory, so the JVM's limit is set too.
+        // A server that uses epoll, such as 3.9.7, cannot start with such a low JVM limit.
         isAtLeast(getTestZooKeeperVersion(), '3.8.1') ? '' : '-XX:MaxDirectMemorySize=16000',
       ].join(' '),
     });

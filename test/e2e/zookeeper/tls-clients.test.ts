@@ -242,6 +242,7 @@ describe.runIf(hasExtension)('the TLS port', () => {
     });
   });
 
+  // This needs TLS 1.2 (see PROTOCOLS).
   it.skipIf(isEarly39)('refuses a signature with SHA-1 if the JDK is one that disables it', async () => {
     const javaHome = copyJavaHome(pki, 'jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, rsa_pkcs1_sha1');
     const server = await startTlsServers(pki, { flags: `${AS_IF_BUSY} -Djava.home=${javaHome}` });

@@ -47,7 +47,7 @@ export function listJvmArguments({ settings, jvm, podFiles }: JvmInput): readonl
   ];
 }
 
-/** Lists the user's arguments that Java has to accept. The server's JVM is told to ignore removed flags. */
+/** Lists the user's arguments for a test JVM, without the flags that Java has removed, which the server ignores. */
 export function listArgumentsToTest(input: JvmInput): JvmArgument[] {
   return listJvmArguments(input).filter(
     ({ argument, source }) => source !== 'generated' && !isRemovedJvmFlag(argument),
