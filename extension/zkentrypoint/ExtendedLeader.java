@@ -98,7 +98,7 @@ final class ExtendedLeader extends Leader {
     try {
       super.revalidateSession(request, handler);
     } catch (IOException malformed) {
-      handler.shutdown();
+      Link.disconnect(handler);
     }
   }
 

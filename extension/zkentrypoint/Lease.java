@@ -163,7 +163,7 @@ final class Lease {
   private void giveUpLeadership() {
     LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
     for (Contact contact : contacts.values()) {
-      Link.abort(contact.handler.getSocket());
+      if (!contact.isClosed) Link.disconnect(contact.handler);
     }
     lapsedMs = LOGGED_LAPSE_MS;
   }

@@ -6,6 +6,7 @@ import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import org.apache.zookeeper.common.Time;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,13 +170,26 @@ final class Link {
     probes[index] = null;
   }
 
-  /** Closes a connection between a leader and a learner without waiting. Any thread may call this. */
-  static void abort(Socket connection) {
+  /** Disconnects a learner without waiting for it. Any thread of the leader may call this. */
+  static void disconnect(LearnerHandler learner) {
+    forbidLingering(learner.getSocket());
+    learner.shutdown();
+  }
+
+  private static void abort(Socket connection) {
     try (Socket socket = connection) {
-      // Otherwise a TLS socket waits for a writer that is blocked on the dead host.
-      socket.setSoLinger(true, 0);
+      forbidLingering(socket);
     } catch (IOException error) {
       LOG.debug("The connection did not close cleanly", error);
+    }
+  }
+
+  /** Otherwise, closing a TLS socket waits for a writer that is blocked on its peer (SSLSocketImpl.closeNotify). */
+  private static void forbidLingering(Socket socket) {
+    try {
+      socket.setSoLinger(true, 0);
+    } catch (IOException error) {
+      LOG.debug("The connection is already closed", error);
     }
   }
 }

@@ -100,7 +100,7 @@ final class ProposalPacer {
         LOG.warn(
             "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
             learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
-        learner.shutdown();
+        Link.disconnect(learner);
       } else if (bytes > SLOWING_BYTES) {
         boolean isSyncing = leader.server.lease.isSyncing(learner);
         timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());

@@ -54,7 +54,7 @@ final class StepDown {
     long endMs = Time.currentElapsedTime() + 2L * peer.getTickTime();
     while (leader != null && peer.leader == leader && Time.currentElapsedTime() < endMs) {
       for (LearnerHandler learner : leader.getLearners()) {
-        learner.shutdown();
+        Link.disconnect(learner);
       }
       LockSupport.parkNanos(DISCONNECT_INTERVAL_NANOS);
     }

@@ -43,10 +43,24 @@ export function buildTlsEntries({ settings, distribution }: ZooCfgInput): ZooCfg
           [clientVerificationKey]: false,
           'ssl.quorum.allowReverseDnsLookup': needsReverseLookup ? undefined : false,
           sslQuorumReloadCertFiles: true,
-          'leader.closeSocketAsync': true,
-          'learner.closeSocketAsync': true,
         }),
   );
+}
+
+/**
+ * Returns the defaults for quorum TLS, whether a variable or the user's own zoo.cfg lines have enabled it. Closing a TLS
+ * socket waits for a writer that is blocked on a frozen peer, so it needs a thread of its own
+ * (LearnerHandler.closeSocket, Learner.closeSocket).
+ */
+export function buildQuorumTlsDefaults(entries: readonly ZooCfgEntry[], input: ZooCfgInput): ZooCfgEntry[] {
+  const tlsEntry = entries.find(
+    ({ key, value }) => ['sslQuorum', 'portUnification'].includes(key) && value.toLowerCase() === 'true',
+  );
+  if (tlsEntry === undefined) return [];
+  return createEntries(tlsEntry.variable, {
+    'leader.closeSocketAsync': true,
+    'learner.closeSocketAsync': true,
+  }).filter(({ key }) => getUserValue(key, input) === undefined);
 }
 
 const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';

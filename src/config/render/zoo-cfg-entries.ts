@@ -6,7 +6,7 @@ import { getPlaintextAddress } from '../settings/tls.ts';
 import { fitPurgeInterval } from '../settings/types/purge-interval.ts';
 import { createEntries, getUserValue, type ZooCfgEntry, type ZooCfgInput } from './entry.ts';
 import type { PlanInput } from './plan-input.ts';
-import { buildAuthEntries, buildTlsEntries } from './security-entries.ts';
+import { buildAuthEntries, buildQuorumTlsDefaults, buildTlsEntries } from './security-entries.ts';
 
 /**
  * Returns all zoo.cfg entries that the ZooKeeper version supports, in the order in which they are written. If
@@ -19,15 +19,18 @@ export function buildZooCfgEntries(input: ZooCfgInput): readonly ZooCfgEntry[] {
     ...buildServerEntries(input),
     ...buildEnsembleEntries(input),
   ];
+  const tlsEntries = buildTlsEntries(input);
+  const extraEntries = settings.extraConfig.map(([key, value]) => ({
+    key,
+    value,
+    variable: settingDefinitions.extraConfig.variable,
+  }));
   const entries = [
     ...generatedEntries.toSorted((a, b) => getKeyOrder(a) - getKeyOrder(b)),
     ...buildAuthEntries(input),
-    ...buildTlsEntries(input),
-    ...settings.extraConfig.map(([key, value]) => ({
-      key,
-      value,
-      variable: settingDefinitions.extraConfig.variable,
-    })),
+    ...tlsEntries,
+    ...buildQuorumTlsDefaults([...tlsEntries, ...extraEntries], input),
+    ...extraEntries,
     ...buildSnapshotFormatEntries(input),
     ...buildTxnLogLimitEntries(input),
   ];

@@ -78,6 +78,23 @@ describe('the TLS entries of zoo.cfg', () => {
   );
 
   it.each([
+    [{ ZK_QUORUM_TLS_DIR: '/tls' }, 'true', 'true'],
+    [{ ZK_EXTRA_CONFIG: 'sslQuorum=TRUE' }, 'true', 'true'],
+    [{ ZK_EXTRA_CONFIG: 'portUnification=true' }, 'true', 'true'],
+    [{ ZK_EXTRA_CONFIG: 'sslQuorum=true\nleader.closeSocketAsync=false' }, 'false', 'true'],
+    [
+      { ZK_QUORUM_TLS_DIR: '/tls', JVMFLAGS: '-Dzookeeper.learner.closeSocketAsync=false' },
+      'true',
+      undefined,
+    ],
+    [{ ZK_EXTRA_CONFIG: 'sslQuorum=false' }, undefined, undefined],
+    [{ ZK_TLS_DIR: '/tls', ZK_QUORUM_TLS: 'plain' }, undefined, undefined],
+  ])('quorum sockets that use TLS are closed asynchronously (variables: %j)', (variables, ...expected) => {
+    const entries = renderEntries(variables);
+    expect([entries['leader.closeSocketAsync'], entries['learner.closeSocketAsync']]).toEqual(expected);
+  });
+
+  it.each([
     ['3.8.0', undefined, undefined],
     ['3.8.6', undefined, undefined],
     ['3.9.3', undefined, undefined],
