@@ -21,12 +21,12 @@ import org.apache.zookeeper.version.Info;
  * <p>Threads: the thread that applies transactions calls it. The write lock of ZKDatabase.logLock guards the entries,
  * and is held while the {@link HeapBudget} is called. The thread that writes the log sets the volatile fields.
  */
-abstract class BoundedDatabase extends ZKDatabase {
+class BoundedDatabase extends ZKDatabase {
   static final boolean IS_BEFORE_3_9_4 = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
   /** Earlier versions also keep each transaction in its serialized form. */
   private static final int COPIES = IS_BEFORE_3_9_4 ? 2 : 1;
 
-  final HeapBudget budget = new HeapBudget(this::estimateTreeBytes);
+  final HeapBudget budget = new HeapBudget();
   /** One entry for each proposal in the commit log, because a proposal has different accessors in each version. */
   private final Queue<Entry> entries = new ArrayDeque<>();
   private long totalBytes;
@@ -36,9 +36,8 @@ abstract class BoundedDatabase extends ZKDatabase {
 
   BoundedDatabase(FileTxnSnapLog files) {
     super(files);
+    DataSize.track(this);
   }
-
-  abstract long estimateTreeBytes();
 
   /** A standalone server has no leader to shorten the end of a session. */
   @Override

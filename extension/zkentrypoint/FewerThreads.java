@@ -2,7 +2,8 @@ package zkentrypoint;
 
 /**
  * Makes ZooKeeper hand each request between fewer threads on a member with few cores. Waking a thread then costs more
- * than the request itself, and no spare core makes up for it (docs/performance.md). It has no state.
+ * than the request itself, and no spare core makes up for it (docs/performance.md). Netty keeps all its event
+ * loops, because one alone gets too little CPU time for the handshakes after an election. It has no state.
  */
 public final class FewerThreads {
   /** Nothing has been measured with more. */
@@ -15,7 +16,6 @@ public final class FewerThreads {
     if (Runtime.getRuntime().availableProcessors() > MAX_CORES || hasCustomAuthProvider()) return;
     System.getProperties().putIfAbsent("zookeeper.commitProcessor.numWorkerThreads", "0");
     System.getProperties().putIfAbsent("zookeeper.nio.numWorkerThreads", "0");
-    System.getProperties().putIfAbsent("io.netty.eventLoopThreads", "1");
   }
 
   /** Such a provider may wait for another service, and without workers, all clients would wait with it. */

@@ -6,30 +6,28 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * The heap that the commit log and all syncs from the transaction log may use together.
  *
  * <p>Threads: the thread that applies transactions resizes the commit log, and each LearnerHandler uses its own claim.
- * The monitor of the budget guards its fields and those of its claims, except for the volatile one.
+ * The monitor of the budget guards its fields and those of its claims, except for the volatile ones.
  */
 final class HeapBudget {
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-  private static final long MIN_BUDGET_BYTES = HEAP_BYTES / 16;
-  private static final long MAX_BUDGET_BYTES = HEAP_BYTES / 5;
-  /** Tests set a lower limit. */
-  private static final long MAX_COMMIT_LOG_BYTES = Long.getLong("zkentrypoint.commitLogBytes", HEAP_BYTES / 16);
+  /** Tests set a limit. */
+  private static final long MAX_COMMIT_LOG_BYTES = Long.getLong("zkentrypoint.commitLogBytes", Long.MAX_VALUE);
 
-  private final LongSupplier treeBytes;
   private final List<Claim> claims = new ArrayList<>();
   private long commitLogBytes;
+  private volatile long usedBytes;
 
-  HeapBudget(LongSupplier treeBytes) {
-    this.treeBytes = treeBytes;
+  HeapBudget() {
+    HeapShare.HISTORY.track(() -> usedBytes);
   }
 
   /** Estimates the heap that a transaction retains, with the request or the packets that refer to it. */
@@ -43,24 +41,21 @@ final class HeapBudget {
     return meter.bytes;
   }
 
-  private long getLimitBytes() {
-    long thirdOfFreeHeap = (HEAP_BYTES - treeBytes.getAsLong()) / 3;
-    return Math.max(MIN_BUDGET_BYTES, Math.min(MAX_BUDGET_BYTES, thirdOfFreeHeap));
-  }
-
-  private long getFreeBytes() {
-    long bytes = getLimitBytes() - commitLogBytes;
+  private long updateUsedBytes() {
+    long bytes = commitLogBytes;
     claims.removeIf(Claim::hasEnded);
     for (Claim claim : claims) {
-      bytes -= claim.bytes;
+      bytes += claim.bytes;
     }
+    usedBytes = bytes;
     return bytes;
   }
 
-  /** Records the size of the commit log, and returns false if it must shrink. It leaves room for a sync's copy. */
+  /** Records the size of the commit log, and returns false if it must shrink. It leaves most of the share to syncs. */
   synchronized boolean resizeCommitLog(long bytes) {
     commitLogBytes = bytes;
-    return bytes <= Math.min(MAX_COMMIT_LOG_BYTES, getLimitBytes() / 2) && getFreeBytes() >= 0;
+    long limitBytes = HeapShare.HISTORY.getLimitBytes();
+    return updateUsedBytes() <= limitBytes && bytes <= Math.min(MAX_COMMIT_LOG_BYTES, limitBytes / 8);
   }
 
   /** Opens the claim of the sync that runs in the current thread, for transactions of at most {@code maxBytes}. */
@@ -89,8 +84,9 @@ final class HeapBudget {
         // After the log, the learner gets a copy of the commit log.
         if (bytes == 0) bytes = commitLogBytes;
         bytes += txnBytes;
-        if (remainingBytes >= 0 && getFreeBytes() >= 0) return true;
+        if (remainingBytes >= 0 && updateUsedBytes() <= HeapShare.HISTORY.getLimitBytes()) return true;
         claims.remove(this);
+        updateUsedBytes();
         return false;
       }
     }
@@ -109,8 +105,6 @@ final class HeapBudget {
   /** Adds up the objects of a transaction. Their headers dominate in a long list of ACL entries or paths. */
   private static final class Meter extends BinaryOutputArchive {
     private static final int OBJECT_BYTES = 40;
-    /** G1 gives an array of half a region or more whole regions, and its smallest regions have 1 MiB. */
-    private static final int HUMONGOUS_BYTES = (512 << 10) - 16;
 
     long bytes = 8 * OBJECT_BYTES;
 
@@ -131,8 +125,7 @@ final class HeapBudget {
 
     @Override
     public void writeBuffer(byte[] data, String tag) {
-      long length = data == null ? 0 : data.length;
-      bytes += OBJECT_BYTES + (length < HUMONGOUS_BYTES ? length : 2 * length);
+      bytes += OBJECT_BYTES + (data == null ? 0 : ArraySize.of(data.length));
     }
   }
 }

@@ -10,25 +10,30 @@ import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * The transactions that a member has taken on, but not yet flushed to its log. A quorum commits without this member,
  * so the limits on clients do not keep these from filling the heap of a member whose volume is slower than the others.
  *
- * <p>Threads: only the one that proposes transactions, or that reads them from the leader.
+ * <p>Threads: only the one that proposes transactions, or that reads them from the leader. Any thread may read the
+ * volatile fields.
  */
 final class LogBacklog {
   /** The objects around a transaction. */
   static final int OVERHEAD_BYTES = 256;
   static final int POLL_INTERVAL_MS = 5;
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   private final BoundedDatabase database;
   private final Queue<Entry> entries = new ArrayDeque<>();
-  private long totalBytes;
+  private volatile long totalBytes;
+  private volatile long lastZxid;
 
   LogBacklog(BoundedDatabase database) {
     this.database = database;
+    // The total is updated only by the next transaction, which may never come.
+    HeapShare.LOG_BACKLOG.track(() -> database.getFlushedZxid() < lastZxid ? totalBytes : 0);
   }
 
   /** Stops reading from the leader while the log is behind. Only the thread of the learner may call this. */
@@ -40,6 +45,7 @@ final class LogBacklog {
   void add(long zxid, long bytes) {
     entries.add(new Entry(zxid, OVERHEAD_BYTES + bytes));
     totalBytes += OVERHEAD_BYTES + bytes;
+    lastZxid = zxid;
   }
 
   boolean isFull() {
@@ -47,7 +53,7 @@ final class LogBacklog {
     while (!entries.isEmpty() && entries.element().zxid <= flushedZxid) {
       totalBytes -= entries.remove().bytes;
     }
-    return totalBytes > MAX_BYTES;
+    return totalBytes > HeapShare.LOG_BACKLOG.getLimitBytes();
   }
 
   static void pause() {
@@ -87,7 +93,7 @@ final class LogBacklog {
       input.readRecord(record, tag);
       QuorumPacket packet = (QuorumPacket) record;
       if (packet.getType() == ZooKeeperInternals.PROPOSAL || packet.getType() == ZooKeeperInternals.INFORM) {
-        backlog.add(packet.getZxid(), packet.getData().length);
+        backlog.add(packet.getZxid(), ArraySize.of(packet.getData().length));
       }
     }
   }

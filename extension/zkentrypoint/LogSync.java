@@ -65,7 +65,7 @@ final class LogSync {
     try {
       if (!seek(log, learnerZxid, sizeLimit)) return null;
       // A DIFF should cost less than a snapshot.
-      long maxBytes = Math.max(database.estimateTreeBytes(), SMALL_DIFF_BYTES);
+      long maxBytes = Math.max(database.getPacedTree().estimateBytes(), SMALL_DIFF_BYTES);
       HeapBudget.Claim claim = database.budget.openClaim(maxBytes);
       diff = new LogDiff(new ContinuousLog(log, database.applied.predecessors, new DiffLimit(claim)), claim);
       return diff;

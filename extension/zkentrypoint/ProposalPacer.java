@@ -4,17 +4,17 @@ import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
- * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
+ * quorum. Writes slow down once a learner's queue fills half of its share. If it fills all, the learner must sync again.
  *
  * <p>Threads: the LearnerHandlers call {@link #recordLearnerAhead}, and the PrepRequestProcessor everything else.
  */
 final class ProposalPacer {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalPacer.class);
-  private static final long SLOWING_BYTES = Runtime.getRuntime().maxMemory() / 8;
-  private static final long MAX_BYTES = 2 * SLOWING_BYTES;
   private static final int CHECK_INTERVAL_BYTES = 64 << 10;
   /** The leader's log queue holds the request and the packet of each transaction too. */
   private static final int LOG_COPIES = 2;
@@ -44,7 +44,7 @@ final class ProposalPacer {
     waitForLog();
     if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
     // At this rate, a learner that reads nothing reaches the limit when its timeout has passed.
-    double share = (double) uncheckedBytes / (MAX_BYTES - SLOWING_BYTES);
+    double share = (double) uncheckedBytes / (HeapShare.LEARNER_QUEUE.getLimitBytes() / 2);
     uncheckedBytes = 0;
     for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
       LogBacklog.pause();
@@ -52,7 +52,7 @@ final class ProposalPacer {
   }
 
   void record(long zxid, int bytes) {
-    log.add(zxid, (long) LOG_COPIES * bytes);
+    log.add(zxid, LOG_COPIES * ArraySize.of(bytes));
     uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
   }
 
@@ -91,21 +91,38 @@ final class ProposalPacer {
   /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */
   private long checkLearners() {
     long timeoutMs = 0;
+    long maxBytes = HeapShare.LEARNER_QUEUE.getLimitBytes();
+    LearnerHandler slowest = null;
+    long slowestBytes = 0;
     for (LearnerHandler learner : leader.getLearners()) {
-      // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
-      if (learner.getQueuedPackets().isEmpty()) continue;
-      long bytes = ZooKeeperInternals.getQueuedBytes(learner);
-      bytes += (long) PACKET_OVERHEAD_BYTES * learner.getQueuedPackets().size();
-      if (bytes > MAX_BYTES) {
+      long bytes = measureQueue(learner);
+      if (bytes > slowestBytes && bytes <= maxBytes) {
+        slowest = learner;
+        slowestBytes = bytes;
+      }
+      if (bytes > maxBytes) {
         LOG.warn(
             "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
             learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
         Link.disconnect(learner);
-      } else if (bytes > SLOWING_BYTES) {
+      } else if (bytes > maxBytes / 2) {
         boolean isSyncing = leader.server.lease.isSyncing(learner);
         timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());
       }
     }
+    track(slowest);
     return Math.min(timeoutMs, MAX_STALL_MS);
+  }
+
+  /** The learners share their packets, so only the longest queue counts. It can drain while no write arrives. */
+  private static void track(LearnerHandler slowest) {
+    HeapShare.LEARNER_QUEUE.track(() -> slowest == null ? 0 : measureQueue(slowest));
+  }
+
+  private static long measureQueue(LearnerHandler learner) {
+    int packets = learner.getQueuedPackets().size();
+    // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
+    if (packets == 0 || !learner.isAlive()) return 0;
+    return ZooKeeperInternals.getQueuedBytes(learner) + (long) PACKET_OVERHEAD_BYTES * packets;
   }
 }

@@ -3,6 +3,7 @@ package zkentrypoint;
 import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import zkentrypoint.flow.BoundedResponseCache;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * Bounds the caches of the servers that ZooKeeper creates itself. The connection factories call it, because every kind
@@ -14,12 +15,7 @@ public final class ServerSetup {
   /** Call this before a standalone server loads its data. */
   public static void prepareStandalone(ZooKeeperServer server) {
     if (server.getZKDatabase() != null) return;
-    server.setZKDatabase(new BoundedDatabase(server.getTxnLogFactory()) {
-      @Override
-      long estimateTreeBytes() {
-        return getDataTree().cachedApproximateDataSize();
-      }
-    });
+    server.setZKDatabase(new BoundedDatabase(server.getTxnLogFactory()));
   }
 
   /** Call this for each new connection. The server is null if the member has no quorum. */
@@ -28,9 +24,9 @@ public final class ServerSetup {
     ResponseCache data = server.getReadResponseCache();
     ResponseCache children = server.getGetChildrenResponseCache();
     if (data == null || children == null || data instanceof BoundedResponseCache) return;
-    ZooKeeperInternals.setResponseCaches(
-        server,
-        new BoundedResponseCache(data.getCacheSize(), "getData"),
-        new BoundedResponseCache(children.getCacheSize(), "getChildren"));
+    BoundedResponseCache boundedData = new BoundedResponseCache(data.getCacheSize(), "getData");
+    BoundedResponseCache boundedChildren = new BoundedResponseCache(children.getCacheSize(), "getChildren");
+    HeapShare.RESPONSE_CACHES.track(() -> boundedData.getBytes() + boundedChildren.getBytes());
+    ZooKeeperInternals.setResponseCaches(server, boundedData, boundedChildren);
   }
 }

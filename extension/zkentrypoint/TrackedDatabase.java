@@ -84,11 +84,6 @@ final class TrackedDatabase extends BoundedDatabase {
     return logged;
   }
 
-  @Override
-  long estimateTreeBytes() {
-    return getPacedTree().estimateBytes();
-  }
-
   // Loading and replacing the data
 
   @Override

@@ -9,12 +9,14 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.zookeeper.server.ConnectionBean;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.NodeHashMap;
 import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.ZooKeeperServerBean;
 import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
+import org.apache.zookeeper.server.watch.IWatchManager;
 
 /**
  * Everything that depends on members of ZooKeeper's classes that a subclass cannot access. Check this class against
@@ -41,6 +43,9 @@ final class ZooKeeperInternals {
   private static final String EPHEMERALS = "ephemerals";
   private static final String CONTAINERS = "containers";
   private static final String TTLS = "ttls";
+  /** The znodes by their paths, and the two managers of watches, in DataTree. */
+  private static final String ZNODES = "nodes";
+  private static final List<String> WATCH_MANAGERS = List.of("dataWatches", "childWatches");
 
   private ZooKeeperInternals() {}
 
@@ -55,6 +60,23 @@ final class ZooKeeperInternals {
     DataTree.class.getDeclaredField(EPHEMERALS);
     DataTree.class.getDeclaredField(CONTAINERS);
     DataTree.class.getDeclaredField(TTLS);
+    DataTree.class.getDeclaredField(ZNODES);
+    for (String manager : WATCH_MANAGERS) {
+      DataTree.class.getDeclaredField(manager);
+    }
+  }
+
+  static NodeHashMap getZnodes(DataTree tree) {
+    return (NodeHashMap) readChecked(DataTree.class, ZNODES, tree);
+  }
+
+  /** Unlike DataTree.getWatchCount, this visits each connection instead of each watched path. */
+  static long countWatches(DataTree tree) {
+    long count = 0;
+    for (String manager : WATCH_MANAGERS) {
+      count += ((IWatchManager) readChecked(DataTree.class, manager, tree)).getWatchesSummary().getTotalWatches();
+    }
+    return count;
   }
 
   static void forgetExpiringZnodes(DataTree tree) {
@@ -114,7 +136,7 @@ final class ZooKeeperInternals {
    */
   static long countWatches(DataTree tree, ServerCnxn connection) throws ReflectiveOperationException {
     long count = 0;
-    for (String managerName : List.of("dataWatches", "childWatches")) {
+    for (String managerName : WATCH_MANAGERS) {
       Object manager = read(DataTree.class, managerName, tree);
       synchronized (manager) {
         Map<?, ?> pathsByWatcher = (Map<?, ?>) read(manager.getClass(), "watch2Paths", manager);

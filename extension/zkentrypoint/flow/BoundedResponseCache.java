@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ResponseCache;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * A cache of serialized replies that is bounded in bytes too. ZooKeeper's keeps 400 of any size, so one client that
@@ -13,23 +15,27 @@ import org.apache.zookeeper.server.ResponseCache;
  * <p>Threads: any. Its monitor guards its fields.
  */
 public final class BoundedResponseCache extends ResponseCache {
-  private static final long MAX_BYTES = Account.HEAP_BYTES / 32;
-
   /** The least recently used entry comes first. */
   private final Map<String, Cached> entries = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private volatile long bytes;
 
   public BoundedResponseCache(int maxEntries, String requestType) {
     super(maxEntries, requestType);
   }
 
+  public long getBytes() {
+    return bytes;
+  }
+
   @Override
   public synchronized void put(String path, byte[] data, Stat stat) {
     Cached replaced = entries.put(path, new Cached(data, stat));
-    bytes += data.length - (replaced == null ? 0 : replaced.data.length);
+    bytes += ArraySize.of(data.length) - (replaced == null ? 0 : ArraySize.of(replaced.data.length));
+    // A server has two of these caches.
+    long maxBytes = HeapShare.RESPONSE_CACHES.getLimitBytes() / 2;
     Iterator<Cached> oldest = entries.values().iterator();
-    while (oldest.hasNext() && (bytes > MAX_BYTES || entries.size() > getCacheSize())) {
-      bytes -= oldest.next().data.length;
+    while (oldest.hasNext() && (bytes > maxBytes || entries.size() > getCacheSize())) {
+      bytes -= ArraySize.of(oldest.next().data.length);
       oldest.remove();
     }
   }

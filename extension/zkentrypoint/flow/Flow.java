@@ -4,141 +4,100 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.apache.jute.BinaryInputArchive;
-import org.apache.zookeeper.ZooDefs.OpCode;
+import zkentrypoint.heap.HeapShare;
 
 /**
  * The flow control of one client connection. It splits the incoming bytes into requests, and passes each to ZooKeeper
- * once its {@link Account} admits it. Until then, the requests wait in the socket, and TCP slows the client down.
+ * once its {@link Ledger} admits it. Until then, the later ones wait in the socket, and TCP slows the client down.
  *
  * <p>Threads: one at a time calls {@link #receive} and {@link #end}. Any thread may call the other methods.
  */
 public final class Flow {
-  private static final int LENGTH_BYTES = Integer.BYTES;
-  /** The length, the xid and the type. */
-  private static final int HEADER_BYTES = 3 * Integer.BYTES;
-  /** A longer request is admitted before the rest of it is read. */
+  static final int EVENT_XID = -1;
+  static final Budget UPLOADS = createBudget(HeapShare.UPLOADS);
+  static final Budget REPLIES = createBudget(HeapShare.REPLIES);
+  static final Budget WRITES = createBudget(HeapShare.WRITES);
+
+  /** A longer request is an upload, which must be admitted before it is read. */
   private static final int READ_AHEAD_BYTES = 4 << 10;
   /** Once a client has left, Netty's epoll transport reads all that it has sent, whether or not that is wanted. */
-  private static final int MAX_UNREAD_BYTES = 128 << 10;
-  static final int EVENT_XID = -1;
-  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+  private static final int MAX_UNWANTED_BYTES = 128 << 10;
 
   final Transport transport;
-  final Account account;
+  final Ledger ledger;
   final InetSocketAddress client;
   /** What the {@link FlowMonitor} has noticed. */
   final FlowMonitor.Notes notes = new FlowMonitor.Notes();
 
-  /** The bytes that have been read, but not yet admitted. */
-  private ByteBuffer unread = NO_BYTES;
-  /** The estimate for the first of those requests, which is kept while that request waits. */
+  private final Input input = new Input(BinaryInputArchive.maxBuffer);
+  /** The request that is arriving, or waits to be admitted. */
+  private ByteBuffer next;
+  /** The estimate for that request, which must not change while it waits. */
   private RequestCost nextCost;
-  /** A long request that has been admitted, but not yet submitted. */
-  private ByteBuffer longRequest;
+  private int unwantedBytes;
   private volatile boolean wantsBytes = true;
   private volatile boolean isHoldingRequests;
-  private volatile boolean awaitsRestOfRequest;
   private volatile boolean isClosed;
 
   public Flow(Transport transport, InetSocketAddress client) {
     this.transport = transport;
     this.client = client;
-    account = new Account(transport::resume);
+    ledger = new Ledger(UPLOADS, REPLIES, WRITES, BinaryInputArchive.maxBuffer, transport::resume);
     FlowMonitor.watch(this);
   }
 
-  /** Continues with the requests that have been read. */
-  public void receive() throws IOException {
-    receive(NO_BYTES);
+  private static Budget createBudget(HeapShare share) {
+    Budget budget = new Budget(share::getLimitBytes);
+    share.track(budget::getTotalBytes);
+    return budget;
   }
 
   /** Submits as many requests as are admitted. The caller may reuse its buffer, and must then ask {@link #wantsBytes}. */
   public void receive(ByteBuffer bytes) throws IOException {
-    if (isClosed) return;
-    if (bytes.hasRemaining()) {
-      if (awaitsRestOfRequest) notes.hasReceived = true;
-      unread = unread.hasRemaining() ? join(unread, bytes) : bytes;
-    }
+    if (isClosed || !bytes.hasRemaining()) return;
+    notes.hasReceived = true;
+    unwantedBytes = wantsBytes ? 0 : unwantedBytes + bytes.remaining();
+    if (unwantedBytes > MAX_UNWANTED_BYTES) throw new IOException("The client has left, and its requests are dropped");
+    input.borrow(bytes);
+    receive();
+  }
+
+  /** Continues with the requests that have been read. */
+  public void receive() throws IOException {
     try {
       isHoldingRequests = submitRequests();
     } finally {
-      if (!unread.hasRemaining()) {
-        unread = NO_BYTES;
-      } else if (unread == bytes) {
-        unread = join(NO_BYTES, bytes);
-      }
+      input.returnBuffer();
     }
-    if (unread.remaining() > MAX_UNREAD_BYTES) throw new IOException("The client has left, and its requests are dropped");
-    awaitsRestOfRequest = longRequest != null && longRequest.hasRemaining();
-    wantsBytes = !isHoldingRequests || unread.remaining() < READ_AHEAD_BYTES;
+    // The requests of a slow reader are small beside their replies, and its pings among them show that it is alive.
+    wantsBytes = !isHoldingRequests || input.size() < READ_AHEAD_BYTES + ledger.getUnsentBytes() / 32;
   }
 
   /** Returns true if it has stopped at a request that must wait, and false if it needs more bytes. */
   private boolean submitRequests() throws IOException {
     while (!isClosed) {
-      if (longRequest != null) {
-        transfer(unread, longRequest);
-        if (longRequest.hasRemaining()) return false;
-        if (transport.isThrottled()) return true;
-        submitLongRequest();
+      if (next == null) {
+        int length = input.peekLength();
+        if (length < 0) return false;
+        if (length > READ_AHEAD_BYTES && !ledger.admitUpload(length)) return true;
+        next = input.beginRequest();
       }
-      if (unread.remaining() < LENGTH_BYTES) return false;
-      int length = readLength();
-      boolean isLong = length > READ_AHEAD_BYTES;
-      if (unread.remaining() < (isLong ? HEADER_BYTES : LENGTH_BYTES + length)) return false;
-      if (transport.isThrottled() || !admitNext(length, isLong)) return true;
-      RequestCost cost = nextCost;
-      nextCost = null;
-      if (isLong) {
-        unread.getInt();
-        longRequest = ByteBuffer.allocate(length);
-      } else {
-        submit(takeNext(length), cost);
-      }
+      if (!input.fill(next)) return false;
+      if (transport.isThrottled()) return true;
+      if (nextCost == null) nextCost = RequestCost.of(next, transport);
+      if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
+      submitNext();
     }
     return false;
   }
 
-  private int readLength() throws IOException {
-    int length = unread.getInt(unread.position());
-    if (length >= HEADER_BYTES - LENGTH_BYTES && length <= BinaryInputArchive.maxBuffer) return length;
-    throw new IOException("Len error: the client " + client + " has sent a request of " + length
-        + " bytes, and jute.maxbuffer is " + BinaryInputArchive.maxBuffer);
-  }
-
-  private boolean admitNext(int length, boolean isLong) {
-    ByteBuffer request = unread.duplicate().position(unread.position() + LENGTH_BYTES).slice();
-    if (nextCost == null) {
-      nextCost = isLong ? RequestCost.ofLength(request, length) : RequestCost.of(request.limit(length), transport);
-    }
-    return account.admit(request.getInt(0), nextCost.bytes, nextCost.isRead);
-  }
-
-  private ByteBuffer takeNext(int length) {
-    unread.getInt();
-    ByteBuffer request = ByteBuffer.allocate(length);
-    transfer(unread, request);
-    return request.flip();
-  }
-
-  private void submitLongRequest() throws IOException {
-    ByteBuffer request = longRequest.flip();
-    longRequest = null;
-    RequestCost cost = RequestCost.of(request, transport);
-    account.correct(request.getInt(0), cost.bytes);
-    submit(request, cost);
-  }
-
-  private void submit(ByteBuffer request, RequestCost cost) throws IOException {
-    if (cost.refusal == null) {
-      transport.submit(request);
-      return;
-    }
-    FlowMonitor.reportRefusal(this, cost.refusal);
-    // ZooKeeper answers the deletion of an empty path with BadArguments, in the order of the session's requests.
-    int anyVersion = -1;
-    ByteBuffer standIn = ByteBuffer.allocate(4 * Integer.BYTES);
-    transport.submit(standIn.putInt(request.getInt(0)).putInt(OpCode.delete).putInt(0).putInt(anyVersion).flip());
+  private void submitNext() throws IOException {
+    ByteBuffer request = next.flip();
+    Refusal refusal = nextCost.refusal;
+    next = null;
+    nextCost = null;
+    if (refusal != null) FlowLog.recordRefusal(this, refusal.reason);
+    transport.submit(refusal == null ? request : refusal.createStandIn(request.getInt(0)));
   }
 
   /**
@@ -148,13 +107,19 @@ public final class Flow {
   public void end() throws IOException {
     if (isClosed) return;
     close();
-    if (longRequest != null) {
-      if (longRequest.hasRemaining()) return;
-      submitLongRequest();
-    }
-    while (unread.remaining() >= LENGTH_BYTES && unread.remaining() >= LENGTH_BYTES + readLength()) {
-      ByteBuffer request = takeNext(readLength());
-      if (!RequestCost.isRead(request)) submit(request, RequestCost.of(request, transport));
+    while (true) {
+      if (next == null) {
+        int length = input.peekLength();
+        if (length < 0 || !input.hasWholeRequest(length)) return;
+        next = input.beginRequest();
+      }
+      if (!input.fill(next)) return;
+      if (RequestCost.isRead(next)) {
+        next = null;
+      } else {
+        nextCost = RequestCost.of(next, transport);
+        submitNext();
+      }
     }
   }
 
@@ -164,28 +129,25 @@ public final class Flow {
 
   /** Checks whether more replies will follow soon. */
   public boolean expectsReplies() {
-    return account.hasRequests();
+    return ledger.hasRequests();
   }
 
   /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
   public void recordQueued(int xid, int length) {
-    if (xid != EVENT_XID) {
-      account.recordReply(xid, length);
-    } else if (!account.recordEvent(length)) {
-      FlowMonitor.dropSlowestWatcher();
-    }
+    ledger.recordQueued(xid, length);
+    if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
   }
 
   public void recordSent(int length) {
     if (length == 0) return;
     notes.hasSent = true;
-    account.recordSent(length);
+    ledger.recordSent(length);
   }
 
   /** Releases what the connection holds. Calling it again does no harm. */
   public void close() {
     isClosed = true;
-    account.close();
+    ledger.close();
   }
 
   public boolean isClosed() {
@@ -197,20 +159,7 @@ public final class Flow {
     return isHoldingRequests;
   }
 
-  boolean awaitsRestOfRequest() {
-    return awaitsRestOfRequest;
-  }
-
-  private static ByteBuffer join(ByteBuffer first, ByteBuffer second) {
-    return ByteBuffer.allocate(first.remaining() + second.remaining()).put(first.duplicate()).put(second).flip();
-  }
-
-  /** Moves as many bytes as fit. */
-  private static void transfer(ByteBuffer source, ByteBuffer target) {
-    int count = Math.min(source.remaining(), target.remaining());
-    if (count == 0) return;
-    int limit = source.limit();
-    target.put(source.limit(source.position() + count));
-    source.limit(limit);
+  boolean awaitsRestOfUpload() {
+    return !isHoldingRequests && ledger.upload.getBytes() > 0;
   }
 }

@@ -1,8 +1,10 @@
 package zkentrypoint.flow;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,18 +12,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.zookeeper.metrics.Counter;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.server.ServerCnxn;
-import org.apache.zookeeper.server.ServerMetrics;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import zkentrypoint.ClientLog;
+import zkentrypoint.heap.HeapShare;
 
 /**
- * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, closes connections
- * that make no progress, and names both. It counts its own steps, so a pause of the JVM is not held against a client.
+ * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, and takes memory
+ * back from stalled ones when others need it. It counts its own steps, so a pause of the JVM is not held against a client.
  *
  * <p>Threads: one of its own, which never waits for a client.
  */
@@ -29,8 +31,8 @@ public final class FlowMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
   private static final int STEP_MS = 250;
   private static final int PING_XID = -2;
-  /** How long a client with a very long session timeout, or none, may keep memory from the others. */
-  private static final int MAX_STALL_MS = 30_000;
+  /** How long a client that makes no progress may keep memory for which others wait. */
+  private static final int MAX_STALL_MS = 10_000;
   /** A client is named once it has been slowed down for this long, and then at most once in each period. */
   private static final int REPORTED_DELAY_MS = 500;
   private static final int REPORT_PERIOD_MS = 60_000;
@@ -38,12 +40,7 @@ public final class FlowMonitor {
   private static final int CLOSED_MS = 500;
 
   private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
-  private static final Counter DISCONNECTED =
-      ServerMetrics.getMetrics().getMetricsProvider().getRootContext().getCounter("slow_clients_disconnected");
-  private static final ClientLog SLOWED_LOG = new ClientLog(5);
-  private static final ClientLog CLOSED_LOG = new ClientLog(10);
-  private static final ClientLog REFUSED_LOG = new ClientLog(5);
-  private static final AtomicBoolean IS_DROPPING_WATCHER = new AtomicBoolean();
+  private static final AtomicBoolean IS_ENDING_OVERFLOW = new AtomicBoolean();
   private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
     Thread thread = new Thread(task, "FlowMonitor");
     thread.setDaemon(true);
@@ -51,7 +48,8 @@ public final class FlowMonitor {
   });
 
   static {
-    THREAD.scheduleWithFixedDelay(FlowMonitor::step, STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
+    FlowLog.load();
+    THREAD.scheduleWithFixedDelay(() -> runLogged(FlowMonitor::step), STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
   }
 
   /** The connection's threads set the two flags, and `top` reads the total. The rest belongs to the monitor. */
@@ -61,9 +59,14 @@ public final class FlowMonitor {
     private volatile long slowedMs;
     private int recentlySlowedMs;
     private int periodMs;
-    private int silentMs;
-    private int stalledMs;
+    private long silentMs;
+    private long notReadingMs;
+    private long notSendingMs;
     private int closedMs;
+  }
+
+  private interface Task {
+    void run() throws IOException;
   }
 
   private FlowMonitor() {}
@@ -81,29 +84,50 @@ public final class FlowMonitor {
     return result;
   }
 
+  private static void runLogged(Task task) {
+    try {
+      task.run();
+    } catch (IOException | RuntimeException error) {
+      LOG.warn("Cannot check the connection of a client", error);
+    }
+  }
+
   private static void step() {
     for (Flow flow : FLOWS) {
-      try {
-        check(flow);
-      } catch (IOException | RuntimeException error) {
-        LOG.warn("Cannot check the connection of {}", ClientLog.format(flow.client), error);
-      }
+      runLogged(() -> check(flow));
     }
+    reclaim(Flow.UPLOADS, ledger -> ledger.upload.getBytes());
+    reclaim(Flow.REPLIES, Ledger::getUnsentBytes);
+    // A limit also grows when the data or another share shrinks.
+    Flow.WRITES.serveWaiting();
+    checkOverflow();
   }
 
   private static void check(Flow flow) throws IOException {
     Notes notes = flow.notes;
     if (flow.isClosed()) {
       notes.closedMs += STEP_MS;
-      if (notes.closedMs < CLOSED_MS && flow.account.hasRequests()) return;
-      flow.account.releaseRequests();
+      if (notes.closedMs < CLOSED_MS && flow.ledger.hasRequests()) return;
+      flow.ledger.releaseWrites();
       FLOWS.remove(flow);
       return;
     }
-    if (flow.isHoldingRequests()) touch(flow.transport);
-    checkSilence(flow);
+    boolean hasSent = notes.hasSent;
+    boolean hasReceived = notes.hasReceived;
+    if (hasSent) notes.hasSent = false;
+    if (hasReceived) notes.hasReceived = false;
+    notes.silentMs = hasSent ? 0 : notes.silentMs + STEP_MS;
+    notes.notReadingMs = hasSent || flow.ledger.getUnsentBytes() == 0 ? 0 : notes.notReadingMs + STEP_MS;
+    notes.notSendingMs = hasReceived || !flow.awaitsRestOfUpload() ? 0 : notes.notSendingMs + STEP_MS;
+    if (flow.isHoldingRequests()) {
+      // While nothing is read from the client, it counts as alive unless it has stopped reading too.
+      if (hasReceived || (!flow.wantsBytes() && notes.notReadingMs == 0)) touch(flow.transport);
+      answerStuckPing(flow);
+      flow.transport.resume();
+    }
     checkDelay(flow);
-    checkProgress(flow);
+    // Netty closes the connection of an ended session only after its replies, for which it would wait forever.
+    if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) abort(flow);
   }
 
   private static void touch(Transport transport) {
@@ -116,14 +140,14 @@ public final class FlowMonitor {
   }
 
   /**
-   * A client that waits for its turn would hear nothing and leave, because its pings are stuck behind its request. It
-   * gets the reply to a ping instead, which clients do not match with their requests.
+   * A client that waits only for other clients would hear nothing and leave, because its pings are stuck behind its
+   * request. It gets the reply to a ping instead. kazoo pings after a third of its timeout, and leaves at its next ping.
    */
-  private static void checkSilence(Flow flow) throws IOException {
-    Notes notes = flow.notes;
-    notes.silentMs = notes.hasSent ? 0 : notes.silentMs + STEP_MS;
-    if (notes.silentMs < flow.transport.getSessionTimeoutMs() / 2 || !flow.account.isWaitingForTurn()) return;
-    notes.silentMs = 0;
+  private static void answerStuckPing(Flow flow) throws IOException {
+    Ledger ledger = flow.ledger;
+    if (flow.notes.silentMs < flow.transport.getSessionTimeoutMs() / 6) return;
+    if (!ledger.isSlowed() || ledger.hasRequests() || ledger.getUnsentBytes() > 0) return;
+    flow.notes.silentMs = 0;
     flow.transport.getConnection().sendResponse(new ReplyHeader(PING_XID, 0, 0), null, "response");
   }
 
@@ -134,59 +158,67 @@ public final class FlowMonitor {
       notes.periodMs = 0;
       notes.recentlySlowedMs = 0;
     }
-    if (!flow.account.isSlowed()) return;
+    if (!flow.ledger.isSlowed()) return;
+    FlowLog.countSlowedMs(STEP_MS);
     notes.slowedMs += STEP_MS;
     notes.recentlySlowedMs += STEP_MS;
     if (notes.recentlySlowedMs != REPORTED_DELAY_MS) return;
-    String reason = flow.account.isWaitingForTurn()
-        ? "large requests and replies of several clients fill their share of the heap"
-        : "its requests and replies in progress fill its share of the heap";
-    report(SLOWED_LOG, "Slowing down", flow, reason);
+    String holdings = flow.ledger.replies.isSlowed() ? "unsent replies" : "large requests";
+    long heldBytes = flow.ledger.replies.isSlowed() ? flow.ledger.replies.getBytes() : flow.ledger.writes.getBytes();
+    FlowLog.recordSlowing(flow, holdings + " fill their share of the heap, of which it holds " + (heldBytes >> 20) + " MiB");
   }
 
-  /** A Java client gives up on a silent server after the same two thirds of its session timeout. */
-  private static void checkProgress(Flow flow) {
-    Notes notes = flow.notes;
-    boolean isNotReading = flow.account.hasUnsentReplies() && !notes.hasSent;
-    boolean isNotSending = flow.awaitsRestOfRequest() && !notes.hasReceived;
-    notes.hasSent = false;
-    notes.hasReceived = false;
-    notes.stalledMs = isNotReading || isNotSending ? notes.stalledMs + STEP_MS : 0;
-    int timeoutMs = flow.transport.getSessionTimeoutMs();
-    if (notes.stalledMs <= (timeoutMs > 0 ? Math.min(MAX_STALL_MS, timeoutMs / 3 * 2) : MAX_STALL_MS)) return;
-    String fault = isNotReading ? "it has read no reply" : "it has not sent the rest of a request";
-    disconnect(flow, fault + " for " + Math.round(notes.stalledMs / 1_000.0) + " s");
-  }
-
-  /** Nothing slows down the writes that trigger watches, so a client that cannot keep up with them has to go. */
-  static void dropSlowestWatcher() {
-    if (!IS_DROPPING_WATCHER.compareAndSet(false, true)) return;
-    THREAD.execute(() -> {
-      try {
-        if (!Account.hasTooManyEvents()) return;
-        Flow slowest = FLOWS.stream().max(Comparator.comparingLong(flow -> flow.account.getEventBytes())).orElseThrow();
-        disconnect(slowest, "it is the furthest behind with its watch events, which fill their share of the heap");
-      } finally {
-        IS_DROPPING_WATCHER.set(false);
+  /** Disconnects stalled clients for as long as others wait for the budget. */
+  private static void reclaim(Budget budget, ToLongFunction<Ledger> heldBytes) {
+    if (budget.serveWaiting()) return;
+    for (Flow flow : listLargestHolders(heldBytes)) {
+      if (budget.serveWaiting()) return;
+      if (flow.notes.notReadingMs > MAX_STALL_MS) {
+        disconnect(flow, "it has read no reply for " + flow.notes.notReadingMs / 1_000 + " s, and others need the memory");
+      } else if (flow.notes.notSendingMs > MAX_STALL_MS && budget == Flow.UPLOADS) {
+        disconnect(flow, "it has not sent the rest of a request, and others need the memory");
       }
+    }
+  }
+
+  /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
+  static void checkOverflow() {
+    if (Flow.REPLIES.getTotalBytes() <= HeapShare.getRoomBytes() || !IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
+    THREAD.execute(() -> {
+      runLogged(FlowMonitor::endOverflow);
+      IS_ENDING_OVERFLOW.set(false);
     });
   }
 
+  private static void endOverflow() {
+    List<Flow> holders = listLargestHolders(Ledger::getUnsentBytes);
+    long unsentBytes = holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
+    for (Flow flow : holders) {
+      if (unsentBytes <= HeapShare.getRoomBytes()) return;
+      unsentBytes -= flow.ledger.getUnsentBytes();
+      disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
+    }
+  }
+
+  /** Lists the connections that hold more than their allowance, the largest first. */
+  private static List<Flow> listLargestHolders(ToLongFunction<Ledger> heldBytes) {
+    // The sizes must not change during the sort.
+    List<Map.Entry<Flow, Long>> holders = new ArrayList<>();
+    for (Flow flow : FLOWS) {
+      long bytes = heldBytes.applyAsLong(flow.ledger);
+      if (bytes > Budget.ALLOWANCE_BYTES) holders.add(Map.entry(flow, bytes));
+    }
+    holders.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
+    return holders.stream().map(Map.Entry::getKey).collect(Collectors.toList());
+  }
+
   private static void disconnect(Flow flow, String reason) {
-    DISCONNECTED.add(1);
-    report(CLOSED_LOG, "Disconnecting", flow, reason);
+    FlowLog.recordDisconnect(flow, reason);
+    abort(flow);
+  }
+
+  private static void abort(Flow flow) {
     flow.close();
     flow.transport.abort();
-  }
-
-  static void reportRefusal(Flow flow, String reason) {
-    report(REFUSED_LOG, "Refusing a request of", flow, reason);
-  }
-
-  private static void report(ClientLog log, String action, Flow flow, String reason) {
-    String omitted = log.admit();
-    if (omitted == null) return;
-    String session = Long.toHexString(flow.transport.getConnection().getSessionId());
-    LOG.warn("{} the client {} (session 0x{}): {}{}", action, ClientLog.format(flow.client), session, reason, omitted);
   }
 }

@@ -3,6 +3,7 @@ package zkentrypoint.flow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
@@ -16,40 +17,49 @@ import org.apache.zookeeper.server.ByteBufferInputStream;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.ZKDatabase;
 import zkentrypoint.TransactionLimit;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
 
-/** An estimate of the heap that a request and its reply will take. */
+/** An estimate of the heap that a request and its reply will take. It is immutable. */
 final class RequestCost {
   /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
   private static final int WRITE_COPIES = 8;
   /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
-  private static final long MAX_REPLY_BYTES = Account.HEAP_BYTES / 4;
+  private static final int REPLY_COPIES = 3;
   private static final int TYPE_OFFSET = Integer.BYTES;
   private static final int BODY_OFFSET = 2 * Integer.BYTES;
 
-  final long bytes;
-  final boolean isRead;
-  /** Why ZooKeeper must not get the request, or null. */
-  final String refusal;
+  final long replyBytes;
+  /** This is 0 only for a read. */
+  final long writeBytes;
+  /** Null if ZooKeeper may get the request. */
+  final Refusal refusal;
 
-  private RequestCost(long bytes, boolean isRead, String refusal) {
-    this.bytes = Account.OVERHEAD_BYTES + bytes;
-    this.isRead = isRead;
+  private RequestCost(long replyBytes, long writeBytes, Refusal refusal) {
+    this.replyBytes = replyBytes;
+    this.writeBytes = writeBytes;
     this.refusal = refusal;
   }
 
-  /** Estimates the cost of a request of which only the xid and the type have arrived. */
-  static RequestCost ofLength(ByteBuffer request, int length) {
-    boolean isRead = isRead(request);
-    return new RequestCost(isRead ? length : (long) WRITE_COPIES * length, isRead, null);
-  }
-
+  /** The request fills its buffer, whose position does not matter. */
   static RequestCost of(ByteBuffer request, Transport transport) {
     try {
       return isRead(request) ? ofRead(request, transport) : ofWrite(request, transport);
     } catch (IOException | RuntimeException malformed) {
       // ZooKeeper answers it with an error.
-      return ofLength(request, request.limit());
+      return ofWrite(request.limit(), null);
     }
+  }
+
+  /** The whole share is enough to make a write run alone. More would take room from the leader's queues. */
+  private static RequestCost ofWrite(long length, Refusal refusal) {
+    long bytes = Ledger.OVERHEAD_BYTES + WRITE_COPIES * ArraySize.of(length);
+    return new RequestCost(0, Math.min(bytes, HeapShare.WRITES.getLimitBytes()), refusal);
+  }
+
+  private static RequestCost ofRefusal(String reason, int operations) {
+    Refusal refusal = new Refusal(reason, operations);
+    return ofWrite(refusal.getStandInLength(), refusal);
   }
 
   /** Checks for a request whose reply can be much larger than itself. */
@@ -69,12 +79,14 @@ final class RequestCost {
   }
 
   private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
-    long replyBytes = estimateReply(request, transport);
-    if (replyBytes <= MAX_REPLY_BYTES) return new RequestCost(request.limit() + replyBytes, true, null);
-    return new RequestCost(0, true, "its reply of " + (replyBytes >> 20) + " MiB would exhaust the heap");
+    // A member whose heap is full still serves every znode that it has accepted.
+    long maxLength = Math.max(BinaryInputArchive.maxBuffer, HeapShare.getRoomBytes() / (REPLY_COPIES + 1));
+    long length = estimateReply(request, transport, maxLength);
+    if (length > maxLength) return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
+    return new RequestCost(request.limit() + REPLY_COPIES * ArraySize.of(length), 0, null);
   }
 
-  private static long estimateReply(ByteBuffer request, Transport transport) throws IOException {
+  private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {
     ZKDatabase database = transport.getServer().getZKDatabase();
     int type = request.getInt(TYPE_OFFSET);
     switch (type) {
@@ -89,7 +101,7 @@ final class RequestCost {
         long bytes = 0;
         for (Op read : parse(request, new MultiOperationRecord())) {
           bytes += measureZnode(database, read.getType(), read.getPath());
-          if (bytes > MAX_REPLY_BYTES) break;
+          if (bytes > maxLength) break;
         }
         return bytes;
       default:
@@ -116,12 +128,12 @@ final class RequestCost {
 
   private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {
     Record write = createGrowingRecord(request.getInt(TYPE_OFFSET));
-    if (write == null) return ofLength(request, request.limit());
+    if (write == null) return ofWrite(request.limit(), null);
     long bytes = TransactionLimit.predictBytes(parse(request, write), transport.getConnection().getAuthInfo());
-    if (bytes <= TransactionLimit.MAX_BYTES) return new RequestCost(WRITE_COPIES * bytes, false, null);
-    String refusal = "with its identities, ACLs and sequence numbers, it would grow to " + bytes
+    if (bytes <= TransactionLimit.MAX_BYTES) return ofWrite(bytes, null);
+    String reason = "with its identities, ACLs and sequence numbers, it would grow to " + bytes
         + " bytes, but a member can read only " + TransactionLimit.MAX_BYTES + " (jute.maxbuffer)";
-    return new RequestCost(0, false, refusal);
+    return ofRefusal(reason, write instanceof MultiOperationRecord ? ((MultiOperationRecord) write).size() : 0);
   }
 
   /** Returns null for the other types, whose transactions are as large as their requests. */

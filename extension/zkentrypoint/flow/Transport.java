@@ -7,11 +7,6 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 
 /** What a {@link Flow} needs from an NIO or Netty connection. Any thread may call these, except where noted. */
 public interface Transport {
-  /**
-   * The kernel would let the send buffer grow to several megabytes. Those count toward the container's memory limit,
-   * and would hide the progress of a slow client.
-   */
-  int SEND_BUFFER_BYTES = 256 << 10;
   /** The most that is read or encrypted at a time, which is one TLS record. */
   int SLICE_BYTES = 16 << 10;
 
@@ -19,6 +14,11 @@ public interface Transport {
 
   /** Returns null if the member had no quorum when the client connected. */
   ZooKeeperServer getServer();
+
+  /** Returns the subject of the client's certificate, or null if it has none. */
+  default String getSubject() {
+    return null;
+  }
 
   /** Returns 0 before the client has asked for a session. */
   int getSessionTimeoutMs();

@@ -17,7 +17,6 @@ import zkentrypoint.ClientLog;
  */
 final class Rejections {
   private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
-  private static final int MAX_TEXT_LENGTH = 300;
 
   private final ServerCnxnFactory factory;
   /** Unlike ZooKeeper's unsuccessful_handshake, this means the same on every server that has it. */
@@ -42,10 +41,9 @@ final class Rejections {
     rejected.add(1);
     String omitted = rejectionLog.admit();
     if (omitted == null) return;
-    String subject = ClientSubject.find(cause);
-    String certificate = subject == null ? "" : " with the subject \"" + escape(subject) + "\"";
+    String certificate = ClientLog.formatSubject(ClientSubject.find(cause));
     String address = ClientLog.format(client);
-    LOG.warn("Rejected the TLS client {}{}: {}{}", address, certificate, escape(explain(cause)), omitted);
+    LOG.warn("Rejected the TLS client {}{}: {}{}", address, certificate, ClientLog.escape(explain(cause)), omitted);
     LOG.debug("The cause of that rejection", cause);
   }
 
@@ -66,11 +64,5 @@ final class Rejections {
     String detail = String.valueOf(root.getMessage());
     if (reason.startsWith("General OpenSslEngine problem") && error.getCause() != null) return explain(error.getCause());
     return reason.contains(detail) ? reason : reason + ": " + detail;
-  }
-
-  /** A client chooses its subject, so it must not be able to add lines to the log, or to flood it. */
-  private static String escape(String text) {
-    String shortened = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
-    return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
   }
 }

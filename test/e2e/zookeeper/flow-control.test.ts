@@ -31,6 +31,7 @@ import { int, text } from '../../support/transactions.ts';
 
 const WRITES = isLongTestRun ? 3_000 : 1_000;
 const SHORT_SESSION_MS = 9_000;
+const NO_NODE = -101;
 
 const { largeRead, itemRead, listing, largeWrite } = GREEDY_REQUESTS;
 const readMany = (count: number) => ({ ...request.multi(Array(count).fill(largeRead)), type: 22 });
@@ -58,8 +59,9 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       .match(/ (WARN|ERROR) .*/g)
       ?.join('\n') ?? '';
   const countDisconnected = () => readCounter(servers.member, 'slow_clients_disconnected');
+  const subject = transport === 'TLS' ? ' with the subject "CN=client"' : '';
   const logged = (action: string, address: string) =>
-    new RegExp(`${action} the client ${address.replaceAll('.', '\\.')}:\\d+ \\(session 0x`);
+    new RegExp(`${action} the client ${address.replaceAll('.', '\\.')}:\\d+${subject} \\(session 0x`);
 
   const besidePoliteClient: GreedyServers['besidePoliteClient'] = (...args) =>
     servers.besidePoliteClient(...args);
@@ -76,18 +78,29 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       expect(countFailures(await cache.sendMany(10_000, itemRead))).toBe(0);
     }));
 
-  it('disconnects only a client that asks for 1,000 large listings and stops reading, and names it', () =>
+  it('slows down a client that stops reading, names it, and keeps it while nobody needs its memory', () =>
     besidePoliteClient(async () => {
       const stalled = await open(SHORT_SESSION_MS);
       stalled.connection.socket.pause();
-      const replies = stalled.sendMany(1_000, listing);
-      await expect.poll(() => readWarnings()).toMatch(logged('Disconnecting', stalled.address));
-      const resumed = await PipeliningClient.open(servers.endpoint, { credentials: stalled.credentials });
-      resumed.close();
+      const replies = stalled.sendMany(200, listing);
+      await expect.poll(() => readWarnings()).toMatch(logged('Slowing down', stalled.address));
+      // This is longer than its session timeout, and than the time after which it counts as stalled.
+      await expect.poll(() => readCounter(servers.member, 'clients_slowed_ms')).toBeGreaterThan(14_000);
       stalled.connection.socket.resume();
-      expect((await replies).at(-1)?.error).toBe(CONNECTION_LOSS);
-      expect(await countDisconnected()).toBe(1);
+      expect(countFailures(await replies)).toBe(0);
+      expect(await countDisconnected()).toBe(0);
     }));
+
+  it('ends the session of a client that freezes while it is slowed down', async () => {
+    const [frozen, other] = await Promise.all([open(4_000), open()]);
+    await frozen.send(request.create('/frozen', '', 1));
+    frozen.connection.socket.pause();
+    void frozen.sendMany(200, listing);
+    await new Promise((resolve) => frozen.connection.socket.write('', resolve));
+    frozen.connection.socket.cork();
+    await other.send(request.sync('/'));
+    await expect.poll(async () => (await other.send(request.exists('/frozen'))).error).toBe(NO_NODE);
+  });
 
   it('carries out a burst of asynchronous writes of 400 kB', () =>
     besidePoliteClient(async () => {
@@ -101,11 +114,11 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       const slow = await open(SHORT_SESSION_MS);
       expect((await slow.send(request.create('/lock', '', 1))).error).toBe(0);
       // Each reply takes longer than the session timeout. On a slower link, the socket buffers could hide all progress.
-      const speedUp = slow.readThrough(new SlowLink(2));
+      const speedUp = slow.readThrough(new SlowLink(8));
       const watch = slow.send(request.exists('/signal', true));
-      const before = slow.sendMany(8, readMany(5));
+      const before = slow.sendMany(8, readMany(15));
       const trigger = slow.send(request.create('/signal', '', 1));
-      const after = slow.sendMany(1_000, request.exists('/lock'));
+      const after = slow.sendMany(20, largeWrite);
       const [top] = await Promise.all([servers.member.run(['top']), sleep(2 * SHORT_SESSION_MS)]);
       expect(top.stdout.match(/\S+(?=, slowed down)/g)).toEqual([slow.address]);
       expect(readWarnings()).toMatch(logged('Slowing down', slow.address));
@@ -114,48 +127,84 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       expect(await before).toEqual(Array(8).fill(expect.objectContaining({ error: 0, eventsBefore: 0 })));
       expect(await trigger).toMatchObject({ error: 0, eventsBefore: 1 });
       expect(countFailures(await after)).toBe(0);
+      expect((await slow.send(request.exists('/lock'))).error).toBe(0);
       await slow.send(CLOSE_SESSION);
     }));
 
-  it('keeps the connection of a client that waits for memory, which stalled readers and writers give back', async () => {
-    const crowd = await Promise.all(Array.from({ length: 24 }, () => open(SHORT_SESSION_MS)));
+  it('keeps the connection of a client that waits for memory, which stalled readers give back', async () => {
+    const crowd: PipeliningClient[] = [];
+    while (crowd.length < 4) crowd.push(await open());
     const waiting = await open(SHORT_SESSION_MS);
     await besidePoliteClient(async () => {
-      for (const [index, stalled] of crowd.entries()) {
-        const { socket } = stalled.connection;
-        socket.pause();
-        if (index > 0) void stalled.sendMany(100, largeRead);
-        // This is the beginning of a write of 400 kB. Pings would count as more of it.
-        else socket.write(Buffer.concat([int(400_000), int(1), int(5)]), () => socket.cork());
+      for (const stalled of crowd) {
+        stalled.connection.socket.pause();
+        void stalled.sendMany(200, largeRead);
+        await sleep(500);
       }
-      await sleep(1_000);
       const { pingsBefore } = await waiting.send(request.exists('/'));
-      // Its pings are stuck behind this write, and a Java client would leave after two thirds of its session timeout.
-      const reply = await waiting.send(request.setData('/written', 'x'.repeat(1_000_000)));
+      // Its pings are stuck behind this read, and kazoo would leave after two thirds of its session timeout.
+      const reply = await waiting.send(readMany(10));
       expect(reply.error).toBe(0);
       expect(reply.pingsBefore).toBeGreaterThan(pingsBefore);
-      await expect.poll(() => readWarnings()).toMatch(/it has not sent the rest of a request/);
+      expect(readWarnings()).toMatch(/it has read no reply for \d+ s, and others need the memory/);
     });
     for (const stalled of crowd) stalled.close();
   });
 
-  it('disconnects a watcher that falls too far behind, and not one that keeps up', () =>
+  it('takes the memory of stalled uploads back for one that waits', async () => {
+    const crowd: PipeliningClient[] = [];
+    while (crowd.length < 60) crowd.push(await open());
+    // This is the beginning of a write of 1 MB. Pings would count as more of it.
+    for (const { connection } of crowd)
+      connection.socket.write(Buffer.concat([int(1e6), int(1), int(5)]), () => connection.socket.cork());
+    await besidePoliteClient(async () => {
+      const writer = await open(SHORT_SESSION_MS);
+      await sleep(500);
+      expect((await writer.send(request.setData('/written', 'x'.repeat(1_000_000)))).error).toBe(0);
+      await expect.poll(() => readWarnings()).toMatch(/it has not sent the rest of a request/);
+    });
+  });
+
+  it('disconnects a watcher only when its events fill the heap, and not one that keeps up', () =>
     besidePoliteClient(async () => {
-      const [behind, current, writer] = await Promise.all([open(), open(), open()]);
+      const [current, writer, ...behind] = await Promise.all([
+        open(),
+        open(),
+        open(),
+        open(),
+        open(),
+        open(),
+      ]);
       const path = `/${'w'.repeat(50_000)}`;
       await writer.send(request.create(path, '', 1));
-      for (const watcher of [behind, current]) {
+      for (const watcher of [current, ...behind]) {
         await watcher.send(request.sync('/'));
         await watcher.send({ type: 106, body: Buffer.concat([text(path), int(0)]) });
       }
-      behind.connection.socket.pause();
+      for (const { connection } of behind) connection.socket.pause();
       const disconnected = await countDisconnected();
-      expect(countFailures(await writer.sendMany(1_000, request.setData(path, '')))).toBe(0);
-      await expect.poll(() => current.events.length).toBe(1_000);
-      expect(await countDisconnected()).toBe(disconnected + 1);
-      behind.connection.socket.resume();
-      await behind.connection.closed;
+      expect(countFailures(await writer.sendMany(300, request.setData(path, '')))).toBe(0);
+      expect(await countDisconnected()).toBe(disconnected);
+      expect(countFailures(await writer.sendMany(600, request.setData(path, '')))).toBe(0);
+      await expect.poll(() => current.events.length).toBe(900);
+      expect(await countDisconnected()).toBeGreaterThan(disconnected);
+      for (const watcher of behind) watcher.close();
       await writer.send(CLOSE_SESSION);
+    }));
+
+  it('answers many long multi-reads whose replies together exceed the heap', () =>
+    besidePoliteClient(async () => {
+      const readers: PipeliningClient[] = [];
+      while (readers.length < 40) readers.push(await open());
+      for (const { connection } of readers) connection.socket.pause();
+      const longRead = { ...request.multi(Array(500).fill(itemRead)), type: 22 };
+      const replies = Promise.all(readers.map((reader) => reader.send(longRead)));
+      const slowedMs = await readCounter(servers.member, 'clients_slowed_ms');
+      await expect
+        .poll(() => readCounter(servers.member, 'clients_slowed_ms'))
+        .toBeGreaterThan(slowedMs + 20_000);
+      for (const { connection } of readers) connection.socket.resume();
+      expect(countFailures(await replies)).toBe(0);
     }));
 
   it('refuses one read whose reply would exhaust the heap, and keeps the connection', () =>
@@ -176,7 +225,7 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       leaving.connection.socket.end();
       await expect
         .poll(async () => (await other.send(request.exists('/leaving'))).error, { timeout: 60_000 })
-        .toBe(-101);
+        .toBe(NO_NODE);
     }
   });
 
@@ -256,7 +305,7 @@ describe.runIf(hasExtension)('a Netty server', () => {
     await client.closed;
     const other = await PipeliningClient.open({ host, port });
     onTestFinished(() => other.close());
-    expect((await other.send(request.exists('/second'))).error).toBe(-101);
+    expect((await other.send(request.exists('/second'))).error).toBe(NO_NODE);
   });
 
   it('sends 50 MB of pipelined reads without the extension, as plain ZooKeeper does', async () => {

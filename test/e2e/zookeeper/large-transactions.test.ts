@@ -109,7 +109,8 @@ describe.runIf(hasExtension).each([3, 1])('an ensemble of %i', (size) => {
     const invalidUtf8 = Buffer.concat([Buffer.alloc(800_000, 0xff), Buffer.from(':p')]);
     const cases: [Operation, number][] = [
       [request.create('/first'), 0],
-      [createMany(2_000), BAD_ARGUMENTS],
+      // ZooKeeper reports a failed multi in the result of each operation.
+      [createMany(2_000), 0],
       [createMany(1_900), 0],
       [create('/n', acl(...distinctEntries)), BAD_ARGUMENTS],
       [create('/n', acl(...Array(2_100).fill(entryOf('auth', '')))), 0],
@@ -123,6 +124,8 @@ describe.runIf(hasExtension).each([3, 1])('an ensemble of %i', (size) => {
     ];
     const replies = await Promise.all(cases.map(([operation]) => client.send(operation)));
     expect(replies.map(({ error }) => error)).toEqual(cases.map(([, error]) => error));
+    const [headerBytes, errorResultBytes, endBytes] = [16, 13, 9];
+    expect(replies[1]?.bytes).toBe(headerBytes + 2_000 * errorResultBytes + endBytes);
     expect(entry.readLog()).toMatch(/Refusing a request of the client 127\.0\.0\.\d+:\d+ .*jute\.maxbuffer/);
     expect(await countElections(members)).toEqual(elections);
     for (const member of members) await (await open(member)).send(request.sync('/'));

@@ -41,7 +41,6 @@ public final class ExtendedNettyFactory extends NettyServerCnxnFactory {
     tracksReads = NettyInternals.tracksReads(this);
     ownInitializer = bootstrap.config().childHandler();
     if (secure || NettyInternals.isUnified(this)) tlsPort = new TlsPort(this);
-    bootstrap.childOption(ChannelOption.SO_SNDBUF, Transport.SEND_BUFFER_BYTES);
     // A connection that waits keeps its last read on the heap. The other two sizes are Netty's defaults.
     bootstrap.childOption(ChannelOption.RCVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, Transport.SLICE_BYTES));
     bootstrap.childHandler(tlsPort != null ? tlsPort : new ChannelInitializer<Channel>() {

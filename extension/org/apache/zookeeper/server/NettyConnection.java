@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
@@ -164,6 +166,12 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
   @Override
   public ZooKeeperServer getServer() {
     return connection.zkServer;
+  }
+
+  @Override
+  public String getSubject() {
+    Certificate[] chain = connection.getClientCertificateChain();
+    return chain == null || chain.length == 0 ? null : ((X509Certificate) chain[0]).getSubjectX500Principal().getName();
   }
 
   @Override

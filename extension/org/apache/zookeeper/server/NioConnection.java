@@ -53,7 +53,6 @@ final class NioConnection extends NIOServerCnxn implements Transport {
     this.key = key;
     this.factory = factory;
     this.selector = selector;
-    socket.socket().setSendBufferSize(SEND_BUFFER_BYTES);
     flow = new Flow(this, (InetSocketAddress) socket.getRemoteAddress());
     replies = new NioReplies(socket, flow, this::packetSent);
   }

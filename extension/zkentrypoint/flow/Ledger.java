@@ -1,0 +1,168 @@
+package zkentrypoint.flow;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Queue;
+import zkentrypoint.heap.ArraySize;
+
+/**
+ * The heap that one connection holds, from the arrival of each request until its reply has been sent.
+ *
+ * <p>A request takes from the budgets for uploads, replies and writes, always in that order. Whatever it holds in one
+ * waits only for a later budget, for ZooKeeper or for its own client, so the budgets cannot deadlock.
+ *
+ * <p>Threads: any. Its monitor guards its fields, and is held while a {@link Budget} is called.
+ */
+final class Ledger {
+  /** The objects around a request or a reply. */
+  static final int OVERHEAD_BYTES = 512;
+  /** So many reads may be in progress however large a znode can be. */
+  private static final int MIN_READS = 16;
+
+  final Budget.Account upload;
+  final Budget.Account replies;
+  final Budget.Account writes;
+  private final Budget replyBudget;
+  private final long maxZnodeBytes;
+  private final Runnable resume;
+  private final Queue<Request> inProgress = new ArrayDeque<>();
+  private final Queue<Reply> unsent = new ArrayDeque<>();
+  private volatile long unsentBytes;
+  private int reads;
+  /** Set while the next request has room for its reply, and waits for the budget for writes. */
+  private boolean hasReplyRoom;
+  private boolean resumesOnReply;
+  private boolean isClosed;
+
+  /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
+  Ledger(Budget uploads, Budget replies, Budget writes, long maxZnodeBytes, Runnable resume) {
+    this.upload = uploads.new Account(resume);
+    this.replies = replies.new Account(resume);
+    this.writes = writes.new Account(resume);
+    this.replyBudget = replies;
+    this.maxZnodeBytes = maxZnodeBytes;
+    this.resume = resume;
+  }
+
+  /** Returns true if a long request may be read from the socket. */
+  boolean admitUpload(int length) {
+    return upload.take(ArraySize.of(length));
+  }
+
+  /** Returns true if ZooKeeper may get the next request. A request that costs nothing as a write is a read. */
+  synchronized boolean admit(int xid, long replyBytes, long writeBytes) {
+    Request request = new Request(xid, OVERHEAD_BYTES + replyBytes, writeBytes);
+    if (request.isRead() && hasTooManyReads()) {
+      resumesOnReply = true;
+      return false;
+    }
+    hasReplyRoom = hasReplyRoom || replies.take(request.replyBytes);
+    if (!hasReplyRoom || (!request.isRead() && !writes.take(writeBytes))) return false;
+    hasReplyRoom = false;
+    upload.adjust(-upload.getBytes());
+    inProgress.add(request);
+    if (request.isRead()) reads++;
+    return true;
+  }
+
+  /** A znode can grow after its size was looked up, so all reads in progress must fit at the largest size. */
+  private boolean hasTooManyReads() {
+    return reads >= MIN_READS && reads * maxZnodeBytes > replyBudget.getFreeBytes();
+  }
+
+  /** Replaces the charges of a request with that of its reply. A watch event belongs to no request. */
+  synchronized void recordQueued(int xid, int length) {
+    if (isClosed) return;
+    Reply reply = new Reply(length);
+    unsent.add(reply);
+    unsentBytes += reply.cost;
+    Request request = xid == Flow.EVENT_XID ? null : removeRequest(xid);
+    replies.adjust(reply.cost - (request == null ? 0 : request.replyBytes));
+    if (request == null) return;
+    writes.adjust(-request.writeBytes);
+    if (request.isRead()) reads--;
+    if (resumesOnReply) resume.run();
+    resumesOnReply = false;
+  }
+
+  /** Nearly always, the request is the first. Only authentication is answered out of turn. */
+  private Request removeRequest(int xid) {
+    for (Iterator<Request> iterator = inProgress.iterator(); iterator.hasNext(); ) {
+      Request request = iterator.next();
+      if (request.xid != xid) continue;
+      iterator.remove();
+      return request;
+    }
+    return null;
+  }
+
+  /** A reply stays on the heap until its last byte has been sent. */
+  synchronized void recordSent(int length) {
+    int rest = length;
+    long releasedBytes = 0;
+    while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
+      rest -= unsent.element().remaining;
+      releasedBytes += unsent.remove().cost;
+    }
+    if (!unsent.isEmpty()) unsent.element().remaining -= rest;
+    unsentBytes -= releasedBytes;
+    replies.adjust(-releasedBytes);
+  }
+
+  /** Releases everything except the writes in progress, which ZooKeeper may still carry out. */
+  synchronized void close() {
+    if (isClosed) return;
+    isClosed = true;
+    unsent.clear();
+    unsentBytes = 0;
+    upload.close(0);
+    replies.close(0);
+    writes.close(inProgress.stream().mapToLong(request -> request.writeBytes).sum());
+  }
+
+  /** Releases the rest of a closed ledger. */
+  synchronized void releaseWrites() {
+    inProgress.clear();
+    writes.close(0);
+  }
+
+  /** Checks whether the next request is held back for lack of memory. */
+  boolean isSlowed() {
+    return upload.isSlowed() || replies.isSlowed() || writes.isSlowed();
+  }
+
+  synchronized boolean hasRequests() {
+    return !inProgress.isEmpty();
+  }
+
+  /** Returns the heap that the replies and events take which wait for the client. */
+  long getUnsentBytes() {
+    return unsentBytes;
+  }
+
+  private static final class Request {
+    final int xid;
+    final long replyBytes;
+    final long writeBytes;
+
+    Request(int xid, long replyBytes, long writeBytes) {
+      this.xid = xid;
+      this.replyBytes = replyBytes;
+      this.writeBytes = writeBytes;
+    }
+
+    boolean isRead() {
+      return writeBytes == 0;
+    }
+  }
+
+  private static final class Reply {
+    final long cost;
+    int remaining;
+
+    Reply(int length) {
+      cost = OVERHEAD_BYTES + ArraySize.of(length);
+      remaining = length;
+    }
+  }
+}
