@@ -41,7 +41,7 @@ describe.runIf(hasExtension)('a heap that is 70% full', () => {
     'of %s survives greedy %s clients of a %s',
     async (filler, transport, role) => {
       const servers = await startGreedyServers(transport, role, {
-        variables: { SERVER_JVMFLAGS: '-XX:+UseG1GC' },
+        variables: { JVMFLAGS: '-XX:+UseG1GC -XX:TieredStopAtLevel=1' },
       });
       onTestFinished(() => servers.close());
       const clients: PipeliningClient[] = [];
