@@ -8,6 +8,7 @@ import {
   listFailedChecks,
   type ProbeEvaluation,
 } from './probes.ts';
+import { measureRecentSlowing } from './recent-slowing.ts';
 import type { ProbeInput, RouteInput, WaitingStatus } from './supervisor-state.ts';
 
 /** The keys that the schema `Read` has, at any depth, but that `Sent` lacks or gives another type. */
@@ -93,6 +94,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       rejectedTlsClients: readCounter('zk_tls_handshake_rejected') || undefined,
       turnedAwayTlsClients: readCounter('zk_tls_handshake_exceeded') || undefined,
       disconnectedSlowClients: readCounter('zk_slow_clients_disconnected') || undefined,
+      recentlySlowedSeconds: measureRecentSlowing(supervisor.slowingSamples ?? [], mntr, nowMs),
       certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
         name,
         expiresAt: new Date(expiresAtMs).toJSON(),

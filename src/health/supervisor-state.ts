@@ -12,6 +12,7 @@ import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts
 import type { RuokResult, SrvrResult } from '../zookeeper/four-letter/responses.ts';
 import type { MetricFamily } from './metrics/exposition.ts';
 import type { HeapUsage } from './metrics/jvm.ts';
+import type { SlowingSample } from './recent-slowing.ts';
 import type { DataVerdict } from './replicas/compare.ts';
 import type { SyncActivity } from './sync-progress.ts';
 
@@ -47,6 +48,7 @@ export interface SupervisorSnapshot {
   readonly stall?: StallReport | undefined;
   /** While the log is stalled, whether clients have another member to go to. */
   readonly hasSoundPeer?: boolean | undefined;
+  readonly slowingSamples?: readonly SlowingSample[] | undefined;
   readonly entrypointVersion: string;
   /** This member's server id, or undefined if the settings do not determine it. */
   readonly myid?: number | undefined;

@@ -38,6 +38,8 @@ export const StatusInfoSchema = v.object({
   turnedAwayTlsClients: lenient(CountSchema),
   /** How many clients were disconnected since the start, because they made no progress. Present only with `?verbose`. */
   disconnectedSlowClients: lenient(CountSchema),
+  /** For how long clients were held back in the last five minutes, added up. Absent if that was brief. */
+  recentlySlowedSeconds: lenient(CountSchema),
   /** Whom each port admits. */
   access: lenient(listOf(PortAccessSchema, MAX_PORTS)),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */

@@ -344,6 +344,7 @@ export class HealthEndpoint {
       runtimeMetrics: pid === undefined ? undefined : () => this.#collectRuntimeMetrics(pid),
       stall: pid === undefined ? undefined : member?.state.stall,
       hasSoundPeer: member?.state.hasSoundPeer,
+      slowingSamples: member?.state.slowingSamples,
       waiting,
       pendingStop: () => this.#getPendingStop(),
       isBootstrapping: member?.state.decision.isBootstrapping === true,

@@ -1,3 +1,4 @@
+import type { SlowingSample } from '../health/recent-slowing.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { StallReport } from '../quorum/stall-report.ts';
 import type { Jvm } from './lifecycle/lifecycle.ts';
@@ -26,6 +27,7 @@ export class MemberState {
   stall: StallReport | undefined;
   /** While the log is stalled, whether clients have another member to go to. */
   hasSoundPeer = false;
+  slowingSamples: readonly SlowingSample[] = [];
   /** Set when the extension announces a snapshot sync, until the data has been sampled after it. */
   hasAcceptedSnapshot = false;
   /** True if the data comes from a snapshot with a discarded write, as after a TRUNC sync without the extension. */

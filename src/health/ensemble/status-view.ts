@@ -2,8 +2,11 @@ import { listAccessFields } from '../../config/access/port-access.ts';
 import { isLoopback } from '../../config/settings/types/hosts.ts';
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
+import type { Platform } from '../../util/mounts.ts';
+import { getEnsembleProgram } from '../../util/platform-advice.ts';
 import { formatCount } from '../../util/text-table.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
+import { SLOWING_WINDOW_MS } from '../recent-slowing.ts';
 import type { ReportedFinding } from '../supervisor-state.ts';
 import { addPodToCommands, addTarget } from './commands.ts';
 import { diagnose, type NextStep, type StatusContext } from './diagnosis.ts';
@@ -104,6 +107,7 @@ export function buildStatusView(
     ...listMemberProblems(
       members.filter((member) => !hasPodCause(member)),
       capitalize,
+      context.platform,
     ),
     { title: 'Heap', tone: 'warn', messages: describeHeapPressure(members, context.platform) },
     { title: 'Membership', tone: 'warn', messages: membershipChanges },
@@ -308,10 +312,11 @@ function describeCertificates(members: readonly MemberSummary[], nowMs: number):
 function listMemberProblems(
   members: readonly MemberSummary[],
   capitalize: (text: string) => string,
+  platform: Platform | undefined,
 ): StatusEntry[] {
   const entries = new Map<string, StatusEntry>();
   for (const member of members) {
-    const messages = describeProblems(member).map(capitalize);
+    const messages = describeProblems(member, platform).map(capitalize);
     const key = messages.join('\n');
     const title = [entries.get(key)?.title, member.name].filter(Boolean).join(', ');
     entries.set(key, { title, tone: member.problems.length > 0 ? 'bad' : 'warn', messages });
@@ -319,7 +324,7 @@ function listMemberProblems(
   return [...entries.values()];
 }
 
-function describeProblems({ problems, details }: MemberSummary): string[] {
+function describeProblems({ problems, details }: MemberSummary, platform: Platform | undefined): string[] {
   const messages = [...problems];
   if (details?.leaseLapseSeconds) {
     messages.push(
@@ -336,6 +341,11 @@ function describeProblems({ problems, details }: MemberSummary): string[] {
   if (details?.rejectedTlsClients) {
     messages.push(
       `the member has rejected ${pluralize(details.rejectedTlsClients, 'TLS handshake')} since it started, usually because a client's certificate has expired or is from another CA; search its log for "Rejected the TLS client"`,
+    );
+  }
+  if (details?.recentlySlowedSeconds) {
+    messages.push(
+      `the member has slowed down clients for a total of ${formatTimeSpan(details.recentlySlowedSeconds * 1_000)} in the last ${formatTimeSpan(SLOWING_WINDOW_MS)}, because its heap was short; run \`${getEnsembleProgram(platform)} top\` to see which, or search its log for "Slowing down"`,
     );
   }
   if (details?.disconnectedSlowClients) {

@@ -26,6 +26,7 @@ import {
 } from './record-progress.ts';
 import { REACH_POLL_INTERVAL_MS } from './record-reach.ts';
 import { ReplicaMonitor } from './replica-monitor.ts';
+import { SLOWING_SAMPLE_INTERVAL_MS, sampleSlowing } from './sample-slowing.ts';
 import { StallMonitor } from './stall-monitor.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -167,6 +168,10 @@ export class BackgroundTasks {
     void runner.runPeriodically('record of the last zxid', REACH_POLL_INTERVAL_MS, () =>
       reachRecorder.poll(),
     );
+    if (input.extension?.jar !== undefined)
+      void runner.runPeriodically('record of slowed clients', SLOWING_SAMPLE_INTERVAL_MS, () =>
+        sampleSlowing(member),
+      );
     void runner.run('restore record', () => recordServedRestore(member));
     void runner.run('first write detection', () => trackFirstWrite(member));
     if (member.state.member.peers.length > 0 || settings.membership === 'dynamic')

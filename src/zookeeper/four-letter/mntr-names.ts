@@ -20,7 +20,8 @@ const RENAMED_MNTR_KEYS: Readonly<Record<string, string>> = {
   followers: 'learners',
   uptime: 'uptime_seconds',
   leader_uptime: 'leader_uptime_seconds',
-  // The Java extension adds this key.
+  // The Java extension adds these two keys.
+  clients_slowed_ms: 'clients_slowed_seconds_total',
   lease_lapse_ms: 'lease_lapse_seconds',
   outstanding_tls_handshake: 'outstanding_tls_handshakes',
   quota_count_limit_per_namespace: 'namespace_quota_znodes',

@@ -49,11 +49,16 @@ const KEYS_ONLY_IN_3_4 = ['followers', 'fsync_threshold_exceed_count'];
 
 it('every `mntr` metric name that zk-entrypoint uses exists in the newest ZooKeeper jar, except for names that are specific to ZooKeeper 3.4', () => {
   const strings = new Set(extractClassStrings(home, /^org\/apache\/zookeeper\/server\//));
-  // ZooKeeper builds the per-namespace keys at runtime, and the extension adds two keys, so they are not in the jar.
+  // ZooKeeper builds the per-namespace keys at runtime, and the extension adds its own, so they are not in the jar.
   const literalKeys = [...MNTR_METRIC_NAMES.keys()].filter(
     (key) =>
       !key.endsWith('_per_namespace') &&
-      !['lease_lapse_ms', 'slow_clients_disconnected', 'tls_handshake_rejected'].includes(key),
+      ![
+        'clients_slowed_ms',
+        'lease_lapse_ms',
+        'slow_clients_disconnected',
+        'tls_handshake_rejected',
+      ].includes(key),
   );
   const missing = literalKeys.filter((key) => !strings.has(key) && !strings.has(`zk_${key}`));
   if (version === formatZooKeeperVersion(NEWEST_TESTED_VERSION))

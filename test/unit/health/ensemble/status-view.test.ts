@@ -257,6 +257,15 @@ describe('the default output of the status command', () => {
     );
   });
 
+  it('the output says that a member has recently slowed down clients, and how to find them', async () => {
+    const details = parseDetails({ info: { recentlySlowedSeconds: 45 } });
+    const status = await collectFakeStatus([leader, follower, follower]);
+    const lines = renderCompact(updateMembers(status, () => ({ details })));
+    expect(lines[0]).toMatch(/^Healthy/);
+    expect(lines.join(' ').replaceAll(/ +/g, ' ')).toMatch(/slowed down clients for a total of 45 s .* top`/);
+    expect(renderCompact(status).join(' ')).not.toContain('slowed');
+  });
+
   it('the output has the same text with and without colors', async () => {
     const view = buildStatusView(await createDegradedStatus(), NOW_MS);
     const colored = formatCompactStatus(
