@@ -73,29 +73,33 @@ describe.skipIf(lacksPacketFilter)('a new ensemble on hosts that do not publish 
   });
 
   if (isLongTestRun)
-    it('forms after a rollback of a member that has only recorded its decision', async () => {
-      const { members, openQuorumPorts, ensemble } = await createHosts();
-      const [first, second] = members;
-      const earlierLaunch = ensemble.wrapLaunch(createEarlierEntrypointLaunch(LATEST_RELEASE, ALL_ADDRESSES));
-      // The second member cannot query the first, so it does not decide, and the first one waits for it.
-      const rule = `-s ${second.host} ${closePorts('2181')}`;
-      ensemble.filter(first, rule);
-      for (const member of members) member.start();
-      await waitForMemberLog(first, /started the JVM|ready to bootstrap/);
-      await stop(first);
-      expect(readMemberStateFile(first).begun.isBootstrap).toBe(true);
-      expect(first.readLog()).not.toContain('started the JVM');
-      ensemble.configure(first, `iptables -w -D INPUT ${rule}`);
-      openQuorumPorts();
-      first.start({ launch: earlierLaunch });
-      await waitForServingMembers(...members);
+    // 4179c161 does not know the record.
+    it.each(['4179c161', LATEST_RELEASE])(
+      'forms after a rollback to %s of a member that has only recorded its decision',
+      async (commit) => {
+        const { members, openQuorumPorts, ensemble } = await createHosts();
+        const [first, second] = members;
+        const earlierLaunch = ensemble.wrapLaunch(createEarlierEntrypointLaunch(commit, ALL_ADDRESSES));
+        // The second member cannot query the first, so it does not decide, and the first one waits for it.
+        const rule = `-s ${second.host} ${closePorts('2181')}`;
+        ensemble.filter(first, rule);
+        for (const member of members) member.start();
+        await waitForMemberLog(first, /started the JVM|ready to bootstrap/);
+        await stop(first);
+        expect(readMemberStateFile(first).begun.isBootstrap).toBe(true);
+        expect(first.readLog()).not.toContain('started the JVM');
+        ensemble.configure(first, `iptables -w -D INPUT ${rule}`);
+        openQuorumPorts();
+        first.start({ launch: earlierLaunch });
+        await waitForServingMembers(...members);
 
-      await write(first, '/kept', 'yes');
-      await restartMemberAndWait(second, {
-        launch: earlierLaunch,
-      });
-      expect(await read(second, '/kept')).toBe('yes');
-    });
+        await write(first, '/kept', 'yes');
+        await restartMemberAndWait(second, {
+          launch: earlierLaunch,
+        });
+        expect(await read(second, '/kept')).toBe('yes');
+      },
+    );
 
   it('names the members to restart if one comes back with a new volume', async () => {
     const { members, openQuorumPorts } = await createHosts();

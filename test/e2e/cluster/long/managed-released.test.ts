@@ -94,7 +94,7 @@ it('a managed release of f747e274 upgrades and rolls back, with either image in 
   await writer.verifyNoWriteLost();
 });
 
-it.each(['91aa2b48', 'b4e852d7', 'dbce96a9', '4179c161'])(
+it.each(['91aa2b48', 'b4e852d7', 'dbce96a9', '4179c161', '253ca262'])(
   'a managed release of %s gets the recommended Services without a restart, upgrades, and rolls back',
   async (commit) => {
     const namespace = await useNamespace('managed-previous');
