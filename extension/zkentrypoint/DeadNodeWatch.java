@@ -150,8 +150,9 @@ final class DeadNodeWatch implements Runnable {
 
   /** Disconnects the clients whose sessions the leader or a successor could soon expire. */
   private void disconnectClients(long leaseAgeMs, long silenceMs) {
-    if (leaseAgeMs < Lease.DURATION_MS) return;
+    if (Math.max(leaseAgeMs, silenceMs) < Lease.DURATION_MS) return;
     server.getZKDatabase().getSessionWithTimeOuts().forEach((sessionId, timeoutMs) -> {
+      // The leader keeps the session for a little longer than this (LearnerSessions).
       boolean leaderMayExpire = silenceMs >= timeoutMs;
       // A client that misses the disconnect gives up by itself after the other two thirds of its timeout.
       boolean successorMayExpire = leaseAgeMs >= getGraceMs() + timeoutMs / 3;

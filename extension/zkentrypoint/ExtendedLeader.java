@@ -7,6 +7,7 @@ import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.apache.zookeeper.server.quorum.StateSummary;
+import org.apache.zookeeper.txn.CreateSessionTxn;
 import zkentrypoint.WaitingRequests.Sender;
 
 /**
@@ -29,6 +30,10 @@ final class ExtendedLeader extends Leader {
   @Override
   public Proposal propose(Request request) throws XidRolloverException {
     request.setTxn(TransactionLimit.shortenSessionEnd(request.getTxn()));
+    if (request.getTxn() instanceof CreateSessionTxn) {
+      int timeoutMs = ((CreateSessionTxn) request.getTxn()).getTimeOut();
+      server.lease.recordSession(request.getOwner(), request.sessionId, timeoutMs);
+    }
     pacer.waitForRoom();
     Proposal proposal = super.propose(request);
     pacer.record(request.zxid, getProposalStats().getLastBufferSize());
@@ -83,6 +88,13 @@ final class ExtendedLeader extends Leader {
     return DeadNodeWatch.IS_ON ? 0 : super.getLastProposed();
   }
 
+  /** A LearnerHandler calls this for each session in the answer to a ping. */
+  @Override
+  public void touch(long sessionId, int timeoutMs) {
+    server.lease.recordSession(Thread.currentThread(), sessionId, timeoutMs);
+    super.touch(sessionId, timeoutMs);
+  }
+
   /** A client asks a learner to resume its session. */
   @Override
   public void revalidateSession(QuorumPacket request, LearnerHandler handler) {
@@ -91,7 +103,7 @@ final class ExtendedLeader extends Leader {
     int timeoutMs = fields.getInt();
     // This keeps the session alive while it waits.
     server.checkIfValidGlobalSession(sessionId, timeoutMs);
-    server.lease.waiting.add(Sender.RETURNING_SESSIONS, new ReturningSession(request, handler));
+    server.lease.waiting.add(Sender.RETURNING_SESSIONS, new ReturningSession(request, handler, sessionId, timeoutMs));
   }
 
   private void answerRevalidation(QuorumPacket request, LearnerHandler handler) {
@@ -106,11 +118,15 @@ final class ExtendedLeader extends Leader {
   private final class ReturningSession implements WaitingRequests.Entry {
     private final QuorumPacket request;
     private final LearnerHandler handler;
+    private final long sessionId;
+    private final int timeoutMs;
     private final long arrivedMs = server.lease.now();
 
-    ReturningSession(QuorumPacket request, LearnerHandler handler) {
+    ReturningSession(QuorumPacket request, LearnerHandler handler, long sessionId, int timeoutMs) {
       this.request = request;
       this.handler = handler;
+      this.sessionId = sessionId;
+      this.timeoutMs = timeoutMs;
     }
 
     @Override
@@ -120,6 +136,7 @@ final class ExtendedLeader extends Leader {
 
     @Override
     public void release() {
+      server.lease.recordSession(handler, sessionId, timeoutMs);
       answerRevalidation(request, handler);
     }
   }

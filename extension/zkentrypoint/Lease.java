@@ -32,6 +32,7 @@ final class Lease {
   /** The default syncLimit, and the two ticks that a leader may take to notice that it has passed. */
   private static final long RECENT_TICKS = 7;
   private static final int STEPS_PER_PING = Ping.INTERVAL_MS / Link.STEP_MS;
+  private static final int STEPS_PER_CLEANUP = 5_000 / Link.STEP_MS;
 
   final WaitingRequests waiting = new WaitingRequests();
   private final ExtendedPeer peer;
@@ -74,9 +75,24 @@ final class Lease {
     return !DeadNodeWatch.IS_ON || confirmedMs > sinceMs - DURATION_MS;
   }
 
-  long stampPing() {
+  long stampPing(LearnerHandler handler) {
     boolean mayLeave = plainLearners.stream().noneMatch(peer::viewContains);
-    return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0);
+    Contact contact = findContact(handler);
+    boolean isUnheard = contact != null && contact.sessions.isSilent();
+    return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0) | (isUnheard ? Ping.UNHEARD : 0);
+  }
+
+  /** Records that a session is on the learner of {@code owner}, if that is a LearnerHandler. */
+  void recordSession(Object owner, long sessionId, int timeoutMs) {
+    Contact contact = DeadNodeWatch.IS_ON ? findContact(owner) : null;
+    if (contact != null) contact.sessions.recordReport(sessionId, timeoutMs, now());
+  }
+
+  private Contact findContact(Object handler) {
+    for (Contact contact : contacts.values()) {
+      if (contact.handler == handler) return contact;
+    }
+    return null;
   }
 
   /** Called before the sync of a learner, which answers no ping meanwhile, and does not leave early either. */
@@ -89,21 +105,24 @@ final class Lease {
   }
 
   boolean isSyncing(LearnerHandler handler) {
-    return contacts.values().stream().anyMatch(contact -> contact.handler == handler && contact.answeredMs > now());
+    Contact contact = findContact(handler);
+    return contact != null && contact.answeredMs > now();
   }
 
   /** From now on, only the learner's answers count. */
   void recordEndOfSync(Thread handler) {
-    for (Contact contact : contacts.values()) {
-      if (contact.handler == handler) contact.limitToPresent();
+    Contact contact = findContact(handler);
+    if (contact != null) {
+      contact.limitToPresent();
+      contact.sessions.recordAnswer(now());
     }
     renew();
   }
 
   /** The follower may vote at once, so its last answer is no longer valid. */
   void recordClosedConnection(LearnerHandler handler) {
-    for (Contact contact : contacts.values()) {
-      if (contact.handler != handler) continue;
+    Contact contact = findContact(handler);
+    if (contact != null) {
       contact.isClosed = true;
       contact.limitToPresent();
     }
@@ -143,6 +162,11 @@ final class Lease {
   /** Called every Link.STEP_MS. */
   void step() {
     boolean isPingDue = steps % STEPS_PER_PING == 0;
+    for (Contact contact : contacts.values()) {
+      // A closed connection counts too, because its learner may not have noticed.
+      contact.sessions.step(now(), contact.answeredMs);
+      if (steps % STEPS_PER_CLEANUP == 0) contact.sessions.forgetQuiet(contact.answeredMs);
+    }
     steps++;
     if (isPingDue) pingLearners();
     waiting.releaseAll();
@@ -193,6 +217,7 @@ final class Lease {
   private final class Contact implements Ping.Listener {
     final long id;
     final LearnerHandler handler;
+    final LearnerSessions sessions = new LearnerSessions(server);
     /** When the last ping was sent that this learner has answered. During its sync, this is in the future. */
     volatile long answeredMs;
     volatile boolean isClosed;
@@ -216,6 +241,7 @@ final class Lease {
         plainLearners.add(id);
       }
       answeredMs = Ping.getSentMs(stamp);
+      sessions.recordAnswer(now());
       // The handler of an earlier connection may have been added last.
       contacts.put(id, this);
       renew();

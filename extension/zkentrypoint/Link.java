@@ -43,12 +43,13 @@ final class Link {
   /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
   private boolean awaitsPacket;
   private int silentSteps;
-  private long heardMs = Time.currentElapsedTime();
   private int unansweredProbes;
   /** The last stamp from the leader, or 0 if it keeps no lease. Guarded by the monitor. */
   private long stamp;
   /** Guarded by the monitor. */
   private long stampReadMs;
+  /** When the last ping was read that says that the leader hears this learner. Guarded by the monitor. */
+  private long heardMs = Time.currentElapsedTime();
 
   Link(long leaderId, Socket socket, int healthPort, int... serverPorts) {
     this.leaderId = leaderId;
@@ -64,12 +65,14 @@ final class Link {
   synchronized void recordPing(long newStamp) {
     stamp = newStamp;
     stampReadMs = Time.currentElapsedTime();
+    if (!Ping.hasFlag(stamp, Ping.UNHEARD)) heardMs = stampReadMs;
   }
 
   synchronized long getLeaseAgeMs() {
     return stamp == 0 ? 0 : Ping.getLeaseAgeMs(stamp) + Time.currentElapsedTime() - stampReadMs;
   }
 
+  /** Returns for how long this connection has failed in either direction. */
   synchronized long getSilenceMs() {
     return stamp == 0 ? 0 : Time.currentElapsedTime() - heardMs;
   }
@@ -112,7 +115,6 @@ final class Link {
   private void endSilence() {
     awaitsPacket = false;
     hasNewPacket = false;
-    heardMs = Time.currentElapsedTime();
     silentSteps = 0;
     cancelProbes();
   }

@@ -1,6 +1,7 @@
 package zkentrypoint;
 
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
@@ -18,7 +19,8 @@ import org.apache.zookeeper.server.quorum.QuorumPacket;
  * bit 63      always set
  * bits 60-62  MAY_LEAVE, KEEPS_LEASE and LEFT_EARLY
  * bits 40-59  the age of the lease, up to 29 hours
- * bits 0-39   the time of sending, which lasts for 34 years
+ * bit 39      UNHEARD
+ * bits 0-38   the time of sending, which lasts for 17 years
  * </pre>
  */
 final class Ping {
@@ -29,9 +31,11 @@ final class Ping {
   static final long KEEPS_LEASE = 1L << 61;
   /** Set in the answer: this learner has just left another leader early, which may still have clients. */
   static final long LEFT_EARLY = 1L << 60;
+  /** Set by the leader: no answer arrives from this learner, so the sessions of its clients are running out. */
+  static final long UNHEARD = 1L << 39;
 
-  private static final int TIME_BITS = 40;
-  private static final long SENT_MS_MASK = (1L << TIME_BITS) - 1;
+  private static final int AGE_SHIFT = 40;
+  private static final long SENT_MS_MASK = UNHEARD - 1;
   private static final long MAX_AGE = (1 << 20) - 1;
   private static final long AGE_UNIT_MS = 100;
 
@@ -48,7 +52,7 @@ final class Ping {
 
   static long stamp(long sentMs, long leaseAgeMs) {
     long age = Math.min(MAX_AGE, leaseAgeMs / AGE_UNIT_MS);
-    return Long.MIN_VALUE | (age << TIME_BITS) | sentMs;
+    return Long.MIN_VALUE | (age << AGE_SHIFT) | sentMs;
   }
 
   static long getSentMs(long stamp) {
@@ -56,7 +60,7 @@ final class Ping {
   }
 
   static long getLeaseAgeMs(long stamp) {
-    return ((stamp >> TIME_BITS) & MAX_AGE) * AGE_UNIT_MS;
+    return ((stamp >> AGE_SHIFT) & MAX_AGE) * AGE_UNIT_MS;
   }
 
   static boolean hasFlag(long stamp, long flag) {
@@ -75,7 +79,8 @@ final class Ping {
 
   /** Stamps the pings to a learner that has synced. Only its handler may call this. */
   static void stampPingsOf(LearnerHandler handler, Lease lease) {
-    ZooKeeperInternals.setOutput(handler, new StampingOutput(ZooKeeperInternals.getOutput(handler), lease));
+    BinaryOutputArchive output = ZooKeeperInternals.getOutput(handler);
+    ZooKeeperInternals.setOutput(handler, new StampingOutput(output, () -> lease.stampPing(handler)));
   }
 
   /** ZooKeeper only calls readRecord on this archive. */
@@ -106,13 +111,13 @@ final class Ping {
    */
   private static final class StampingOutput extends BinaryOutputArchive {
     private final BinaryOutputArchive output;
-    private final Lease lease;
+    private final LongSupplier stamps;
     private long lastPingMs = Time.currentElapsedTime();
 
-    StampingOutput(BinaryOutputArchive output, Lease lease) {
+    StampingOutput(BinaryOutputArchive output, LongSupplier stamps) {
       super(null);
       this.output = output;
-      this.lease = lease;
+      this.stamps = stamps;
     }
 
     @Override
@@ -121,7 +126,7 @@ final class Ping {
       long nowMs = Time.currentElapsedTime();
       if (isPing || nowMs - lastPingMs > INTERVAL_MS) {
         lastPingMs = nowMs;
-        output.writeRecord(new QuorumPacket(ZooKeeperInternals.PING, lease.stampPing(), null, null), tag);
+        output.writeRecord(new QuorumPacket(ZooKeeperInternals.PING, stamps.getAsLong(), null, null), tag);
       }
       if (!isPing) output.writeRecord(record, tag);
     }

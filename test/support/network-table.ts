@@ -17,7 +17,7 @@ const TICK_MS = 2_000;
 /** Enough for the large writes on slow links. */
 const HEAP_MIB = 512;
 const DEFAULT_SETTINGS = { ZK_TICK_TIME: String(TICK_MS), ZK_HEAP_SIZE: `${HEAP_MIB}m` };
-/** Twice the default syncLimit. */
+/** Twice the default syncLimit, from which locks are also safe without the extension. */
 const SAFE_SESSION_TIMEOUT_MS = 20_000;
 
 const LAUNCHERS = {
@@ -56,7 +56,8 @@ function isWorseThanPlain({ guarantee, fromMs, toMs }: Anomaly, plain: Outcome):
 
 /** Checks an anomaly against the wording of docs/clients.md, whatever plain ZooKeeper does. */
 function breaksGuarantee({ guarantee, client }: Anomaly, variant: Table['variant']): boolean {
-  if (guarantee === 'stale read') return variant !== 'of which every second runs without the extension';
+  if (variant !== 'of which every second runs without the extension') return true;
+  if (guarantee === 'stale read') return false;
   return guarantee !== 'two lock holders' || client.sessionTimeoutMs >= SAFE_SESSION_TIMEOUT_MS;
 }
 

@@ -1,4 +1,5 @@
 /** The other situations that resemble a dead node are in test/e2e/long/dead-node.test.ts. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import {
@@ -70,6 +71,12 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)(
       const cutMs = performance.now();
       ensemble.isolate(leader);
       await waitForNewLeader(followers);
+      // The new leader renews the sessions of a silent follower, which must not shorten the grace period of others.
+      const roles = await Promise.all(followers.map((member) => member.querySrvr()));
+      const silent = followers.filter(
+        (_, index) => roles[index]?.serving && roles[index].mode === 'follower',
+      );
+      await pause(silent, 'JVM', () => sleep(1_500));
       const rival = await openMemberSession(followers[0] as LocalMember);
       onTestFinished(() => rival.close());
       await expect.poll(() => rival.get('/lock')).toMatchObject({ reason: 'no-node' });

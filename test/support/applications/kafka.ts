@@ -39,7 +39,7 @@ export type Kafka = Awaited<ReturnType<typeof startKafka>>;
 export async function startKafka(site: Site, options: KafkaOptions) {
   const {
     javaHome,
-    zooKeeperSettings = withoutTls(readExamples('Kafka', 'properties')[0], 2),
+    zooKeeperSettings = withoutTls(readExamples('Kafka', 'properties')[0], 1),
     jvmFlags = [],
   } = options;
   const java = join(javaHome, 'bin/java');

@@ -8,7 +8,7 @@ export interface WindowContext {
   readonly plainMembers: readonly string[];
 }
 
-/** docs/clients.md guarantees locks from a session timeout of twice syncLimit. */
+/** Twice syncLimit, from which plain ZooKeeper's locks are safe. */
 const SAFE_SESSION_TIMEOUT_MS = 6_000;
 
 /** The faults that keep a running member from hearing the others, or from being heard. */
@@ -18,8 +18,13 @@ const KNOWN_WINDOWS: Record<
   string,
   (anomaly: Anomaly, silenced: readonly string[], context: WindowContext) => boolean
 > = {
-  'a follower that is cut off confirms sessions until it notices': ({ guarantee, client }, silenced) =>
+  'without the extension, the leader can end a session before a follower notices that it is cut off': (
+    { guarantee, client },
+    silenced,
+    { plainMembers },
+  ) =>
     guarantee === 'two lock holders' &&
+    plainMembers.length > 0 &&
     client.sessionTimeoutMs < SAFE_SESSION_TIMEOUT_MS &&
     silenced.join() === `zk-${client.member}`,
   'a leader without the extension answers sync before it has applied every commit': (

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isLongTestRun } from '../../support/long.ts';
 import { findViolation, type ModelEnsemble, measureWaitOnLateLinks, RULE, type Rule } from './lease-model.ts';
+import { findSessionViolation, type SessionRule } from './lease-sessions-model.ts';
 
 const THREE = { size: 3, voters: [0, 1, 2], leavers: [1, 2] };
 const OBSERVED = { ...THREE, size: 4 };
@@ -78,4 +79,26 @@ describe("the leader's lease", () => {
     it('relies on the last ping that a learner reads not being too old', () => {
       expect(findViolation(OBSERVED, { faults: 3, boundsDelay: false })).toContain('two holders');
     });
+});
+
+describe('the sessions on a learner that is cut off from a leader with a quorum', () => {
+  it('have one holder of a lock, keep their grace period, and end after their clients', () => {
+    expect(findSessionViolation()).toBeUndefined();
+  });
+
+  const controls: Record<keyof SessionRule, string> = {
+    renewsSessions: 'two holders',
+    countsArrivalAsReport: 'two holders',
+    allowsForDelay: 'two holders',
+    renewsAgain: 'two holders',
+    skipsQuietSessions: 'endless session',
+    judgesByAnsweredPing: 'two holders',
+    skipsOtherSessions: 'shortened grace',
+    marksPings: 'two holders',
+    disconnectsClients: 'two holders',
+  };
+
+  it.each(Object.entries(controls))('fail without the part %s', (part, violation) => {
+    expect(findSessionViolation({ [part]: false })).toBe(violation);
+  });
 });

@@ -1,6 +1,7 @@
 /**
  * A model of the leader's lease (extension/zkentrypoint/Lease.java), with discrete time. It tries every sequence of a few
  * faults at every moment. All clocks run at the same rate, and syncLimit never passes, so every election is an early one.
+ * lease-sessions-model.ts has the case in which the leader keeps its quorum.
  */
 
 /** The parts of the rule. The negative controls turn off one at a time. */

@@ -74,4 +74,24 @@ describe('the checker of what clients see', () => {
       expect(windows.map((name) => name !== undefined)).toEqual([isExcused]);
     },
   );
+
+  it.each([
+    [['zk-1'], true],
+    [[], false],
+  ])(
+    'excuses a second lock holder beside a cut-off member, with the plain members %j: %s',
+    (plainMembers, isExcused) => {
+      const times = { fromMs: 0, healedMs: 9, toMs: 9, readyMs: 0 };
+      const faults = [
+        { kind: 'network cut', members: ['zk-0'], mayExit: false, killsSupervisor: false, ...times },
+      ];
+      const windows = check(`${LOCKED}; locks b 4 5; disconnected a 6 6`).map((it) =>
+        findKnownWindow(
+          { ...it, client: { ...it.client, sessionTimeoutMs: 4_000 } },
+          { faults, plainMembers },
+        ),
+      );
+      expect(windows.map((name) => name !== undefined)).toEqual([isExcused]);
+    },
+  );
 });

@@ -1,0 +1,154 @@
+/**
+ * The part of the lease's model in which the leader keeps its quorum (extension/zkentrypoint/LearnerSessions.java). It has
+ * one learner, which may be a follower or an observer, and one session. At every step, each direction of the link may
+ * work or fail, the client may send a ping, and the client may die.
+ */
+
+/** The parts of the rule. The negative controls turn off one at a time. */
+const SESSION_RULE = {
+  /** The leader renews the sessions of a learner that has fallen silent. */
+  renewsSessions: true,
+  /** Creating or resuming a session counts as a report of it. */
+  countsArrivalAsReport: true,
+  /** A renewal allows for the delay of the last ping. */
+  allowsForDelay: true,
+  /** One renewal for each report is not enough, because the link can fail again before an idle client pings. */
+  renewsAgain: true,
+  /** The leader does not renew a session whose client had already been quiet for two thirds of its timeout. */
+  skipsQuietSessions: true,
+  /** That is judged by the ping that the learner has answered, because the answer may arrive much later. */
+  judgesByAnsweredPing: true,
+  /** Nor does it renew a session that this learner has never reported, and that may be in its grace period. */
+  skipsOtherSessions: true,
+  /** Pings tell a learner that the leader does not hear it. */
+  marksPings: true,
+  /** A learner disconnects a client when its last unmarked ping is as old as the session timeout. */
+  disconnectsClients: true,
+};
+
+export type SessionRule = typeof SESSION_RULE;
+type Violation = 'two holders' | 'endless session' | 'shortened grace';
+
+/** Durations, in steps. */
+const TIMEOUT = 6;
+const LEASE = 2;
+const MAX_DELAY = 1;
+const GRACE = 6;
+/** No session outlasts the last report of it by more than this. */
+const MAX_LIFE = 4 * TIMEOUT;
+const NONE = -1;
+
+/** The numbers are ages, unless they say otherwise. */
+interface State {
+  client: 'connected' | 'gone' | 'elsewhere';
+  clientIdle: number;
+  /** Whether the learner has yet to put the client's activity into an answer. */
+  isActive: boolean;
+  learnerSilence: number;
+  /** The newest ping whose answer is on its way, and whether any answer on its way reports the session. */
+  sentAnswer: number;
+  sentReport: boolean;
+  leaderSilence: number;
+  /** Whether the ping of the previous step was marked. */
+  wasMarked: boolean;
+  answered: number;
+  reported: number;
+  isRenewed: boolean;
+  /** The number of steps until the session expires. */
+  remaining: number;
+}
+
+interface Choice {
+  readonly client: 'waits' | 'pings' | 'dies';
+  /** The delay of the ping that the learner reads, or NONE. */
+  readonly pingDelay: number;
+  readonly answersArrive: boolean;
+}
+
+const CHOICES: readonly Choice[] = (['waits', 'pings', 'dies'] as const).flatMap((client) =>
+  [NONE, 0, MAX_DELAY].flatMap((pingDelay) =>
+    [true, false].map((answersArrive) => ({ client, pingDelay, answersArrive })),
+  ),
+);
+
+/** Explores every reachable state, and returns the first guarantee that is broken. */
+export function findSessionViolation(changes: Partial<SessionRule> = {}): Violation | undefined {
+  const rule = { ...SESSION_RULE, ...changes };
+  const seen = new Set<string>();
+  const pending = listFirstStates(rule);
+  for (let from = pending.pop(); from; from = pending.pop())
+    for (const choice of CHOICES) {
+      const state = { ...from };
+      stepLearner(state, choice, rule);
+      stepLeader(state, choice, rule);
+      const violation = findViolation(from, state);
+      if (violation) return violation;
+      const key = Object.values(state).join();
+      if (state.remaining === 0 || seen.has(key)) continue;
+      seen.add(key);
+      pending.push(state);
+    }
+  return undefined;
+}
+
+/** The session has just arrived on the learner, or it has yet to find the ensemble after an early election. */
+function listFirstStates({ countsArrivalAsReport }: SessionRule): State[] {
+  const learner = { clientIdle: 0, isActive: false, learnerSilence: 0, sentAnswer: NONE, sentReport: false };
+  const healthy = { ...learner, leaderSilence: 0, wasMarked: false, answered: 0, isRenewed: false };
+  return [
+    { client: 'connected', ...healthy, reported: countsArrivalAsReport ? 0 : NONE, remaining: TIMEOUT },
+    { client: 'elsewhere', ...healthy, reported: NONE, remaining: TIMEOUT + GRACE },
+  ];
+}
+
+const grow = (age: number, limit = MAX_LIFE + 1) => (age === NONE ? NONE : Math.min(limit, age + 1));
+const isSilent = ({ leaderSilence }: State) => leaderSilence >= LEASE;
+
+function stepLearner(state: State, { client, pingDelay }: Choice, rule: SessionRule): void {
+  if (state.client === 'connected' && client === 'dies') state.client = 'gone';
+  const isConnected = state.client === 'connected';
+  const pings = isConnected && (client === 'pings' || state.clientIdle + 1 >= TIMEOUT / 3);
+  state.clientIdle = isConnected && !pings ? state.clientIdle + 1 : 0;
+  state.isActive ||= pings;
+  state.learnerSilence = grow(state.learnerSilence, TIMEOUT);
+  state.sentAnswer = grow(state.sentAnswer);
+  if (pingDelay !== NONE) {
+    const isMarked = rule.marksPings && (pingDelay === 0 ? isSilent(state) : state.wasMarked);
+    if (!isMarked) state.learnerSilence = 0;
+    state.sentAnswer = pingDelay;
+    state.sentReport ||= state.isActive;
+    state.isActive = false;
+  }
+  if (isConnected && rule.disconnectsClients && state.learnerSilence >= TIMEOUT) state.client = 'gone';
+}
+
+function stepLeader(state: State, { answersArrive }: Choice, rule: SessionRule): void {
+  state.wasMarked = isSilent(state);
+  state.leaderSilence = grow(state.leaderSilence, LEASE);
+  state.answered = grow(state.answered);
+  state.reported = grow(state.reported);
+  state.remaining -= 1;
+  if (state.remaining === 0) return;
+  if (answersArrive && state.sentAnswer !== NONE) {
+    state.leaderSilence = 0;
+    state.answered = rule.judgesByAnsweredPing ? state.sentAnswer : 0;
+    if (state.sentReport) Object.assign(state, { reported: 0, isRenewed: false, remaining: TIMEOUT });
+    state.sentAnswer = NONE;
+    state.sentReport = false;
+  }
+  if (state.wasMarked || !isSilent(state) || !deservesRenewal(state, rule)) return;
+  state.remaining = TIMEOUT + (rule.allowsForDelay ? MAX_DELAY : 0);
+  state.isRenewed = !rule.renewsAgain;
+}
+
+function deservesRenewal({ reported, answered, isRenewed }: State, rule: SessionRule): boolean {
+  if (!rule.renewsSessions || isRenewed) return false;
+  if (reported === NONE) return !rule.skipsOtherSessions;
+  return !rule.skipsQuietSessions || reported - answered <= (2 * TIMEOUT) / 3;
+}
+
+function findViolation(before: State, { client, remaining, reported }: State): Violation | undefined {
+  if (client === 'connected' && remaining === 0) return 'two holders';
+  if (client === 'elsewhere' && remaining < before.remaining - 1) return 'shortened grace';
+  return reported > MAX_LIFE ? 'endless session' : undefined;
+}
