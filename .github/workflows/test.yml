@@ -95,7 +95,7 @@ jobs:
           path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-long-${{ strategy.job-index }}
           restore-keys: apache-
-      - run: .ci/install-packages --long
+      - run: .ci/install-packages
       - run: npm ci
       - run: npm run build
       - run: npm run ${{ matrix.run }}

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { measureKafka, measureSolr } from './applications.ts';
+import { measureDistantClient, measureWorkloads } from './comparison.ts';
 import { measureDeadNode } from './dead-node.ts';
 import { type BenchFlags, type BenchmarkName, parseBenchFlags } from './flags.ts';
 import { measureGreedyClients } from './greedy.ts';
@@ -34,6 +35,8 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   tls: (setup, flags) => measureSteadyState(setup, flags, { hasTls: true }),
   typical: measureTypicalLoad,
   greedy: measureGreedyClients,
+  comparison: measureWorkloads,
+  distant: measureDistantClient,
   reconnect: measureReconnections,
   'dead-node': measureDeadNode,
   kafka: measureKafka,

@@ -28,7 +28,7 @@ interface Summary {
 /** One result. The value is a median unless `what` says otherwise. */
 export interface Measurement extends Summary {
   readonly what: string;
-  readonly unit: 'ms' | 'bytes' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
+  readonly unit: 'ms' | 'bytes' | 'MiB' | 'MB' | 'MB/s' | '%' | 'per s' | 'in all';
   /** The baseline, which was measured in alternation with the value. */
   readonly reference?: Summary & { readonly what: string };
   readonly target?: Target | undefined;

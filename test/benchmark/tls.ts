@@ -11,7 +11,7 @@ export function createTlsSetup(directory: string, port: number, keyType: 'rsa' |
   const authority = new TestCertificateAuthority('ca', keyType);
   const ca = authority.certificate;
   const keyPair = authority.issue(
-    'IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3',
+    'DNS:localhost,IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3',
     keyType === 'ec' ? 'ec' : 'pkcs8',
   );
   authority.remove();

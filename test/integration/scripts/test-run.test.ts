@@ -94,7 +94,7 @@ describe('scripts/test', () => {
       return output.match(/(--project |test\/e2e\/)\w+/g) ?? [];
     };
     const parts = [...(await listSuites('scripts/test')), ...(await listSuites('scripts/test --remaining'))];
-    expect(parts).toHaveLength(6);
+    expect(parts).toHaveLength(7);
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 

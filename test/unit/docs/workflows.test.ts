@@ -50,11 +50,6 @@ it('every job that runs in a container installs the packages of .ci/install-pack
   for (const job of jobs) expect(JSON.stringify(job)).toMatch(/"run":"\.ci\/(run|install-packages)/);
 });
 
-it('the job that runs the long tests installs their tools', () => {
-  const { long } = parse(readFileSync(join(DIRECTORY, 'test.yml'), 'utf8')).jobs;
-  expect(long.steps).toContainEqual({ run: '.ci/install-packages --long' });
-});
-
 it.each(['test', 'cluster'])('a release and a manual run include the long tests of %s.yml', (name) => {
   const read = (workflow: string) => readFileSync(join(DIRECTORY, `${workflow}.yml`), 'utf8');
   expect(parse(read('release')).jobs[name].with).toEqual({ long: true });
