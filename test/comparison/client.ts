@@ -80,6 +80,7 @@ export class Client {
   readonly #pending = new Map<number, (result: string) => void>();
   readonly #results: string[] = [];
   #lastId = 0;
+  #lastAnsweredId = 0;
   #repliesOutOfOrder = 0;
   #stderr = '';
   #hasExited = false;
@@ -154,13 +155,14 @@ export class Client {
   observe(): Observation {
     const hash = (lines: readonly string[]) => createHash('md5').update(lines.join('\n')).digest('hex');
     const byOutcome = Object.groupBy(this.#results, (line) => line.split(' ', 2).join(' '));
-    // Goroutines send their requests in any order, and a client restores its watches in any order.
-    const hasOrder = this.library !== 'Go' && !this.retries;
+    // Goroutines run in any order. kazoo defers some callbacks, but drops its connection if a reply is out of order.
+    const hasOrder = (this.library === 'Java' || this.library === 'C') && !this.retries;
     return {
       results: Object.fromEntries(Object.entries(byOutcome).map(([key, lines = []]) => [key, lines.length])),
       resultChecksum: hash(this.#results),
       repliesOutOfOrder: hasOrder ? this.#repliesOutOfOrder : 0,
       events: this.events.length,
+      // A client restores its watches in any order.
       eventChecksum: hash(this.states.length === 1 ? this.events : this.events.toSorted()),
       // During an election, a client may reach several members that are about to drop it.
       states: this.retries ? [...new Set(this.states)] : [...this.states],
@@ -193,7 +195,8 @@ export class Client {
     else if (first === 'state') {
       if (second !== (this.states.at(-1) ?? 'disconnected')) this.states.push(second);
     } else if (this.#pending.has(Number(first))) {
-      if (this.#pending.keys().next().value !== Number(first)) this.#repliesOutOfOrder += 1;
+      if (Number(first) < this.#lastAnsweredId) this.#repliesOutOfOrder += 1;
+      this.#lastAnsweredId = Number(first);
       this.#pending.get(Number(first))?.([ERRORS[second] ?? `error${second}`, ...rest].join(' '));
       this.#pending.delete(Number(first));
     }
