@@ -1,15 +1,11 @@
 package zkentrypoint;
 
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
-import zkentrypoint.heap.ArraySize;
 import zkentrypoint.heap.HeapShare;
 
 /**
@@ -32,7 +28,7 @@ final class HeapBudget {
 
   /** Estimates the heap that a transaction retains, with the request or the packets that refer to it. */
   static long measure(Record txn) {
-    Meter meter = new Meter();
+    ObjectMeter meter = new ObjectMeter();
     try {
       if (txn != null) txn.serialize(meter, "txn");
     } catch (IOException impossible) {
@@ -55,7 +51,7 @@ final class HeapBudget {
   synchronized boolean resizeCommitLog(long bytes) {
     commitLogBytes = bytes;
     long limitBytes = HeapShare.HISTORY.getLimitBytes();
-    return updateUsedBytes() <= limitBytes && bytes <= Math.min(MAX_COMMIT_LOG_BYTES, limitBytes / 8);
+    return updateUsedBytes() <= limitBytes && bytes <= Math.min(MAX_COMMIT_LOG_BYTES, limitBytes / 4);
   }
 
   /** Opens the claim of the sync that runs in the current thread, for transactions of at most {@code maxBytes}. */
@@ -99,33 +95,6 @@ final class HeapBudget {
     private boolean hasEnded() {
       if (!owner.isAlive()) return true;
       return isQueued && owner instanceof LearnerHandler && ((LearnerHandler) owner).getQueuedPackets().isEmpty();
-    }
-  }
-
-  /** Adds up the objects of a transaction. Their headers dominate in a long list of ACL entries or paths. */
-  private static final class Meter extends BinaryOutputArchive {
-    private static final int OBJECT_BYTES = 40;
-
-    long bytes = 8 * OBJECT_BYTES;
-
-    Meter() {
-      super(new DataOutputStream(OutputStream.nullOutputStream()));
-    }
-
-    @Override
-    public void writeRecord(Record record, String tag) throws IOException {
-      bytes += OBJECT_BYTES;
-      super.writeRecord(record, tag);
-    }
-
-    @Override
-    public void writeString(String text, String tag) {
-      bytes += OBJECT_BYTES + (text == null ? 0 : text.length());
-    }
-
-    @Override
-    public void writeBuffer(byte[] data, String tag) {
-      bytes += OBJECT_BYTES + (data == null ? 0 : ArraySize.of(data.length));
     }
   }
 }

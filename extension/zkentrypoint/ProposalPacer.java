@@ -1,5 +1,6 @@
 package zkentrypoint;
 
+import java.util.function.LongSupplier;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
@@ -9,7 +10,7 @@ import zkentrypoint.heap.HeapShare;
 
 /**
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
- * quorum. Writes slow down once a learner's queue fills half of its share. If it fills all, the learner must sync again.
+ * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
  *
  * <p>Threads: the LearnerHandlers call {@link #recordLearnerAhead}, and the PrepRequestProcessor everything else.
  */
@@ -43,7 +44,7 @@ final class ProposalPacer {
   void waitForRoom() {
     waitForLog();
     if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
-    // At this rate, a learner that reads nothing reaches the limit when its timeout has passed.
+    // At this rate, a learner that reads nothing fills its share when its timeout has passed.
     double share = (double) uncheckedBytes / (HeapShare.LEARNER_QUEUE.getLimitBytes() / 2);
     uncheckedBytes = 0;
     for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
@@ -91,38 +92,35 @@ final class ProposalPacer {
   /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */
   private long checkLearners() {
     long timeoutMs = 0;
-    long maxBytes = HeapShare.LEARNER_QUEUE.getLimitBytes();
-    LearnerHandler slowest = null;
-    long slowestBytes = 0;
+    long slowingBytes = HeapShare.LEARNER_QUEUE.getLimitBytes() / 2;
+    // Clients that fill the other shares slow writes down earlier, but must not cost a learner its connection.
+    long maxBytes = HeapShare.LEARNER_QUEUE.getLargestLimitBytes();
+    LongSupplier longestQueue = () -> 0;
     for (LearnerHandler learner : leader.getLearners()) {
-      long bytes = measureQueue(learner);
-      if (bytes > slowestBytes && bytes <= maxBytes) {
-        slowest = learner;
-        slowestBytes = bytes;
-      }
+      LongSupplier queue = createQueueMeter(learner);
+      long bytes = queue.getAsLong();
+      if (bytes > longestQueue.getAsLong()) longestQueue = queue;
       if (bytes > maxBytes) {
         LOG.warn(
             "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
             learner.getSocket().getRemoteSocketAddress(), bytes >> 20);
         Link.disconnect(learner);
-      } else if (bytes > maxBytes / 2) {
+      } else if (bytes > slowingBytes) {
         boolean isSyncing = leader.server.lease.isSyncing(learner);
         timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());
       }
     }
-    track(slowest);
+    // The learners share their packets, so only the longest queue counts. It can drain while no write arrives.
+    HeapShare.LEARNER_QUEUE.track(longestQueue);
     return Math.min(timeoutMs, MAX_STALL_MS);
   }
 
-  /** The learners share their packets, so only the longest queue counts. It can drain while no write arrives. */
-  private static void track(LearnerHandler slowest) {
-    HeapShare.LEARNER_QUEUE.track(() -> slowest == null ? 0 : measureQueue(slowest));
-  }
-
-  private static long measureQueue(LearnerHandler learner) {
-    int packets = learner.getQueuedPackets().size();
-    // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
-    if (packets == 0 || !learner.isAlive()) return 0;
-    return ZooKeeperInternals.getQueuedBytes(learner) + (long) PACKET_OVERHEAD_BYTES * packets;
+  private static LongSupplier createQueueMeter(LearnerHandler learner) {
+    Number queuedBytes = ZooKeeperInternals.getQueuedBytes(learner);
+    return () -> {
+      long packets = learner.getQueuedPackets().size();
+      // ZooKeeper goes on counting the packets of a DIFF that it has discarded (LearnerHandler.syncFollower).
+      return packets == 0 || !learner.isAlive() ? 0 : queuedBytes.longValue() + PACKET_OVERHEAD_BYTES * packets;
+    };
   }
 }

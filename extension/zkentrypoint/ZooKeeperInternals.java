@@ -1,6 +1,7 @@
 package zkentrypoint;
 
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -70,13 +71,12 @@ final class ZooKeeperInternals {
     return (NodeHashMap) readChecked(DataTree.class, ZNODES, tree);
   }
 
-  /** Unlike DataTree.getWatchCount, this visits each connection instead of each watched path. */
-  static long countWatches(DataTree tree) {
-    long count = 0;
+  static List<IWatchManager> listWatchManagers(DataTree tree) {
+    List<IWatchManager> managers = new ArrayList<>();
     for (String manager : WATCH_MANAGERS) {
-      count += ((IWatchManager) readChecked(DataTree.class, manager, tree)).getWatchesSummary().getTotalWatches();
+      managers.add((IWatchManager) readChecked(DataTree.class, manager, tree));
     }
-    return count;
+    return managers;
   }
 
   static void forgetExpiringZnodes(DataTree tree) {
@@ -85,8 +85,9 @@ final class ZooKeeperInternals {
     ((Collection<?>) readChecked(DataTree.class, TTLS, tree)).clear();
   }
 
-  static long getQueuedBytes(LearnerHandler handler) {
-    return ((Number) readChecked(LearnerHandler.class, HANDLER_QUEUE_SIZE, handler)).longValue();
+  /** Returns ZooKeeper's own counter, which goes on changing. */
+  static Number getQueuedBytes(LearnerHandler handler) {
+    return (Number) readChecked(LearnerHandler.class, HANDLER_QUEUE_SIZE, handler);
   }
 
   static void setResponseCaches(ZooKeeperServer server, ResponseCache data, ResponseCache children) {

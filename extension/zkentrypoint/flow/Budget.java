@@ -43,8 +43,7 @@ final class Budget {
 
   /** Serves the waiting connections for which there is room, and returns true if none is left. */
   synchronized boolean serveWaiting() {
-    // A request that is larger than the budget runs alone.
-    while (!waiting.isEmpty() && (totalBytes == 0 || hasRoom(0, waiting.element().wantedBytes))) {
+    while (!waiting.isEmpty() && (hasRoom(0, waiting.element().wantedBytes) || isNearlyEmpty())) {
       Account next = waiting.remove();
       clock += 1 + next.wantedBytes / (2 * longestQueue);
       next.change(next.wantedBytes);
@@ -56,6 +55,11 @@ final class Budget {
 
   private boolean hasRoom(long heldBytes, long cost) {
     return heldBytes + cost <= HELD_TO_FREE_RATIO * (getFreeBytes() - cost);
+  }
+
+  /** Any request may run then, so that one which exceeds the budget does not wait for the last slow client. */
+  private boolean isNearlyEmpty() {
+    return totalBytes <= limitBytes.getAsLong() / HELD_TO_FREE_RATIO;
   }
 
   private enum State {

@@ -42,7 +42,7 @@ public final class Flow {
   public Flow(Transport transport, InetSocketAddress client) {
     this.transport = transport;
     this.client = client;
-    ledger = new Ledger(UPLOADS, REPLIES, WRITES, BinaryInputArchive.maxBuffer, transport::resume);
+    ledger = new Ledger(UPLOADS, REPLIES, WRITES, transport::resume);
     FlowMonitor.watch(this);
   }
 
@@ -133,8 +133,8 @@ public final class Flow {
   }
 
   /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
-  public void recordQueued(int xid, int length) {
-    ledger.recordQueued(xid, length);
+  public void recordQueued(int xid, int length, byte[] body) {
+    ledger.recordQueued(xid, length, length > Ledger.OVERHEAD_BYTES ? body : null);
     if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
   }
 

@@ -75,6 +75,10 @@ public final class FlowMonitor {
     FLOWS.add(flow);
   }
 
+  public static int countConnections() {
+    return FLOWS.size();
+  }
+
   /** Returns for how long each connection has been slowed down in total. */
   public static Map<ServerCnxn, Long> listSlowedMs() {
     Map<ServerCnxn, Long> result = new IdentityHashMap<>();
@@ -183,7 +187,8 @@ public final class FlowMonitor {
 
   /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
   static void checkOverflow() {
-    if (Flow.REPLIES.getTotalBytes() <= HeapShare.getRoomBytes() || !IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
+    if (Flow.REPLIES.getTotalBytes() <= HeapShare.REPLIES.getOverflowBytes()) return;
+    if (!IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
     THREAD.execute(() -> {
       runLogged(FlowMonitor::endOverflow);
       IS_ENDING_OVERFLOW.set(false);
@@ -194,7 +199,7 @@ public final class FlowMonitor {
     List<Flow> holders = listLargestHolders(Ledger::getUnsentBytes);
     long unsentBytes = holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
     for (Flow flow : holders) {
-      if (unsentBytes <= HeapShare.getRoomBytes()) return;
+      if (unsentBytes <= HeapShare.REPLIES.getOverflowBytes()) return;
       unsentBytes -= flow.ledger.getUnsentBytes();
       disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
     }

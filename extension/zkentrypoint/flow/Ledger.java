@@ -1,7 +1,9 @@
 package zkentrypoint.flow;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Queue;
 import zkentrypoint.heap.ArraySize;
 
@@ -16,17 +18,19 @@ import zkentrypoint.heap.ArraySize;
 final class Ledger {
   /** The objects around a request or a reply. */
   static final int OVERHEAD_BYTES = 512;
-  /** So many reads may be in progress however large a znode can be. */
+  /** The default of jute.maxbuffer. A raised one would leave few reads in progress, however small the znodes are. */
+  private static final long GROWN_ZNODE_BYTES = 1 << 20;
   private static final int MIN_READS = 16;
 
   final Budget.Account upload;
   final Budget.Account replies;
   final Budget.Account writes;
   private final Budget replyBudget;
-  private final long maxZnodeBytes;
   private final Runnable resume;
   private final Queue<Request> inProgress = new ArrayDeque<>();
   private final Queue<Reply> unsent = new ArrayDeque<>();
+  /** The last unsent reply that has each of these arrays as its body. That reply carries the charge for the array. */
+  private final Map<byte[], Reply> lastWithBody = new HashMap<>();
   private volatile long unsentBytes;
   private int reads;
   /** Set while the next request has room for its reply, and waits for the budget for writes. */
@@ -35,12 +39,11 @@ final class Ledger {
   private boolean isClosed;
 
   /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
-  Ledger(Budget uploads, Budget replies, Budget writes, long maxZnodeBytes, Runnable resume) {
+  Ledger(Budget uploads, Budget replies, Budget writes, Runnable resume) {
     this.upload = uploads.new Account(resume);
     this.replies = replies.new Account(resume);
     this.writes = writes.new Account(resume);
     this.replyBudget = replies;
-    this.maxZnodeBytes = maxZnodeBytes;
     this.resume = resume;
   }
 
@@ -65,19 +68,28 @@ final class Ledger {
     return true;
   }
 
-  /** A znode can grow after its size was looked up, so all reads in progress must fit at the largest size. */
+  /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
   private boolean hasTooManyReads() {
-    return reads >= MIN_READS && reads * maxZnodeBytes > replyBudget.getFreeBytes();
+    return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();
   }
 
-  /** Replaces the charges of a request with that of its reply. A watch event belongs to no request. */
-  synchronized void recordQueued(int xid, int length) {
+  /**
+   * Replaces the charges of a request with that of its reply. A watch event belongs to no request. Replies from
+   * ZooKeeper's cache can share their body, which is null if that does not matter.
+   */
+  synchronized void recordQueued(int xid, int length, byte[] body) {
     if (isClosed) return;
-    Reply reply = new Reply(length);
+    Reply reply = new Reply(length, body);
     unsent.add(reply);
-    unsentBytes += reply.cost;
+    long addedBytes = reply.cost;
+    Reply earlier = body == null ? null : lastWithBody.put(body, reply);
+    if (earlier != null) {
+      addedBytes -= earlier.cost - OVERHEAD_BYTES;
+      earlier.cost = OVERHEAD_BYTES;
+    }
+    unsentBytes += addedBytes;
     Request request = xid == Flow.EVENT_XID ? null : removeRequest(xid);
-    replies.adjust(reply.cost - (request == null ? 0 : request.replyBytes));
+    replies.adjust(addedBytes - (request == null ? 0 : request.replyBytes));
     if (request == null) return;
     writes.adjust(-request.writeBytes);
     if (request.isRead()) reads--;
@@ -101,8 +113,10 @@ final class Ledger {
     int rest = length;
     long releasedBytes = 0;
     while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
-      rest -= unsent.element().remaining;
-      releasedBytes += unsent.remove().cost;
+      Reply reply = unsent.remove();
+      rest -= reply.remaining;
+      releasedBytes += reply.cost;
+      if (reply.body != null) lastWithBody.remove(reply.body, reply);
     }
     if (!unsent.isEmpty()) unsent.element().remaining -= rest;
     unsentBytes -= releasedBytes;
@@ -114,6 +128,7 @@ final class Ledger {
     if (isClosed) return;
     isClosed = true;
     unsent.clear();
+    lastWithBody.clear();
     unsentBytes = 0;
     upload.close(0);
     replies.close(0);
@@ -157,10 +172,12 @@ final class Ledger {
   }
 
   private static final class Reply {
-    final long cost;
+    final byte[] body;
+    long cost;
     int remaining;
 
-    Reply(int length) {
+    Reply(int length, byte[] body) {
+      this.body = body;
       cost = OVERHEAD_BYTES + ArraySize.of(length);
       remaining = length;
     }

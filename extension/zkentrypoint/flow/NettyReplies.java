@@ -40,7 +40,7 @@ public final class NettyReplies extends ChannelDuplexHandler {
     int length = bytes.readableBytes();
     replies.add(new Reply(bytes, promise));
     queuedBytes += length;
-    flow.recordQueued(length < 2 * Integer.BYTES ? 0 : bytes.getInt(bytes.readerIndex() + Integer.BYTES), length);
+    flow.recordQueued(length < 2 * Integer.BYTES ? 0 : bytes.getInt(bytes.readerIndex() + Integer.BYTES), length, null);
     if (!context.channel().isActive()) discard();
   }
 

@@ -42,7 +42,7 @@ public final class NioReplies {
     buffers.add(END_OF_REPLY);
     // The length is followed by the header, except in the response to a request for a session (ServerCnxn.serialize).
     int xid = reply.length > 1 ? reply[1].getInt(0) : 0;
-    flow.recordQueued(xid, length);
+    flow.recordQueued(xid, length, reply[reply.length - 1].array());
     if (!wasEmpty) return false;
     if (xid == Flow.EVENT_XID || flow.expectsReplies()) return true;
     try {

@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
  * one of 600 kB takes a whole region of 1 MiB, and one of 400 kB takes half of one. It has no state.
  */
 public final class ArraySize {
-  private static final int HEADER_BYTES = 16;
+  public static final int HEADER_BYTES = 16;
   private static final boolean IS_G1 =
       ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(collector -> collector.getName().startsWith("G1"));
   /** G1 aims at 2,048 regions, and rounds their size up to a power of two between 1 and 32 MiB. */

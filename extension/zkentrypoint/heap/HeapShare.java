@@ -17,15 +17,15 @@ public enum HeapShare {
   WRITES(1.0 / 4),
   /** The transactions that a leader has yet to send to its slowest learner. */
   LEARNER_QUEUE(1.0 / 3),
-  /** The commit log, and the syncs from the transaction log. */
-  HISTORY(1.0 / 2),
+  /** The commit log, and the syncs from the transaction log. A sync must fit into the learner's queue. */
+  HISTORY(1.0 / 4),
   /** The transactions that wait for this member's log. */
   LOG_BACKLOG(1.0 / 8),
   RESPONSE_CACHES(1.0 / 16);
 
   private static final HeapShare[] ALL = values();
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-  /** The rest is for the garbage collector, and for what nobody counts, such as the objects of each connection. */
+  /** The rest is for the garbage collector, and for what the estimates miss. */
   private static final long USABLE_BYTES = HEAP_BYTES - HEAP_BYTES / 8;
   /** This much of that rest is always divided, so that a member with a full heap keeps serving. */
   private static final long MIN_ROOM_BYTES = HEAP_BYTES / 16;
@@ -51,11 +51,25 @@ public enum HeapShare {
 
   /** Returns how much this share may hold now, including what it already holds. */
   public long getLimitBytes() {
-    long roomBytes = getRoomBytes();
+    return (long) (fraction * getLeftBytes());
+  }
+
+  /** Returns what the limit would be if no other share were in use. */
+  public long getLargestLimitBytes() {
+    return (long) (fraction * getRoomBytes());
+  }
+
+  /** Returns the size at which this share would exhaust the heap. */
+  public long getOverflowBytes() {
+    return Math.min(getRoomBytes(), getLeftBytes() + MIN_ROOM_BYTES);
+  }
+
+  private long getLeftBytes() {
+    long bytes = getRoomBytes();
     for (HeapShare other : ALL) {
-      if (other != this) roomBytes -= other.usedBytes.getAsLong();
+      if (other != this) bytes -= other.usedBytes.getAsLong();
     }
-    return (long) (fraction * Math.max(MIN_ROOM_BYTES, roomBytes));
+    return Math.max(MIN_ROOM_BYTES, bytes);
   }
 
   /** Returns what the data leaves for all shares together. */

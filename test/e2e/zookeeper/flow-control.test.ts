@@ -138,7 +138,7 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
     await besidePoliteClient(async () => {
       for (const stalled of crowd) {
         stalled.connection.socket.pause();
-        void stalled.sendMany(200, largeRead);
+        void stalled.sendMany(200, listing);
         await sleep(500);
       }
       const { pingsBefore } = await waiting.send(request.exists('/'));

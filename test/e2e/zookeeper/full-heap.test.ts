@@ -11,8 +11,10 @@ import { hasExtension } from '../../support/tls-server.ts';
 import type { Operation } from '../../support/transactions.ts';
 
 const { largeRead, listing, largeWrite } = GREEDY_REQUESTS;
-const createZnodes = (count: number, bytes: number) =>
-  Array.from({ length: count }, (_, index) => request.create(`/filler-${index}`, 'x'.repeat(bytes)));
+const createZnodes = (count: number, bytes: number, pathLength = 0) =>
+  Array.from({ length: count }, (_, index) =>
+    request.create(`/filler-${index}`.padEnd(pathLength, 'x'), 'x'.repeat(bytes)),
+  );
 const inBatches = (operations: readonly Operation[]) =>
   Array.from({ length: operations.length / 1_000 }, (_, index) =>
     request.multi(operations.slice(index * 1_000, (index + 1) * 1_000)),
@@ -22,10 +24,10 @@ const inBatches = (operations: readonly Operation[]) =>
 const FILLERS = {
   'large znodes': () => createZnodes(87, 600_000),
   'medium znodes': () => createZnodes(1_750, 50_000),
-  'small znodes': () => inBatches(createZnodes(220_000, 100)),
+  'small znodes': () => [...createZnodes(100, 0), ...inBatches(createZnodes(170_000, 20, 80))],
   'znodes and watches': () => [
     ...createZnodes(800, 50_000),
-    ...Array.from({ length: 150_000 }, (_, index) => request.exists(`/absent-${index}`, true)),
+    ...Array.from({ length: 110_000 }, (_, index) => request.exists(`/absent-${index}`, true)),
   ],
 };
 

@@ -85,9 +85,9 @@ public final class DatabaseScenarios {
     System.exit(0);
   }
 
-  /** Four learners have missed 12 MB, and the data fills 60% of a heap of 160 MiB. A fifth syncs after them. */
+  /** Four learners have missed 12 MB, and the data fills 40% of a heap of 160 MiB. A fifth syncs after them. */
   String overlappingSyncs() throws Exception {
-    for (int index = 0; index < 960; index++) apply(create("/" + index, 100_000));
+    for (int index = 0; index < 640; index++) apply(create("/" + index, 100_000));
     database.rollLog();
     long learnerZxid = apply(setData("/0", 1));
     for (int index = 0; index < 120; index++) apply(setData("/" + index, 100_000));
