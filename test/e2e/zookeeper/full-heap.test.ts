@@ -13,7 +13,7 @@ import type { Operation } from '../../support/transactions.ts';
 const { largeRead, listing, largeWrite } = GREEDY_REQUESTS;
 const createZnodes = (count: number, bytes: number, pathLength = 0) =>
   Array.from({ length: count }, (_, index) =>
-    request.create(`/filler-${index}`.padEnd(pathLength, 'x'), 'x'.repeat(bytes)),
+    request.create(`/filler/${index}`.padEnd(pathLength, 'x'), 'x'.repeat(bytes)),
   );
 const inBatches = (operations: readonly Operation[]) =>
   Array.from({ length: operations.length / 1_000 }, (_, index) =>
@@ -27,7 +27,7 @@ const FILLERS = {
   'small znodes': () => [...createZnodes(100, 0), ...inBatches(createZnodes(170_000, 20, 80))],
   'znodes and watches': () => [
     ...createZnodes(800, 50_000),
-    ...Array.from({ length: 110_000 }, (_, index) => request.exists(`/absent-${index}`, true)),
+    ...Array.from({ length: 110_000 }, (_, index) => request.exists(`/absent/${index}`, true)),
   ],
 };
 
@@ -55,8 +55,9 @@ describe.runIf(hasExtension)('a heap that is 70% full', () => {
           await PipeliningClient.open(servers.endpoint, { localAddress: getClientAddress(clients.length) }),
         );
       const [loader, ...greedy] = clients as [PipeliningClient, ...PipeliningClient[]];
+      await loader.send(request.create('/filler'));
       await Promise.all(FILLERS[filler]().map((operation) => loader.send(operation)));
-      expect((await loader.send(request.exists('/filler-86'))).error).toBe(0);
+      expect((await loader.send(request.exists('/filler/86'))).error).toBe(0);
 
       await servers.besidePoliteClient(async () => {
         for (const { connection } of greedy) connection.socket.pause();
