@@ -21,7 +21,7 @@ export interface ServerSample {
   readonly opened: ReadonlyMap<string, number>;
 }
 
-/** Parses the response of extension/zkentrypoint/ClientSampler.java. Returns the problem if it has no counters. */
+/** Parses the response of ClientSampler.java. Returns the problem if it has no counters. */
 export function parseSample(text: string): ServerSample | string {
   const [, error] = /^error (.*)/m.exec(text) ?? [];
   if (error !== undefined) return `the server cannot report its clients: ${error}`;

@@ -1,5 +1,5 @@
 /**
- * A model of the leader's lease (extension/zkentrypoint/Lease.java), with discrete time. It tries every sequence of a few
+ * A model of the leader's lease (Lease.java), with discrete time. It tries every sequence of a few
  * faults at every moment. All clocks run at the same rate, and syncLimit never passes, so every election is an early one.
  * lease-sessions-model.ts has the case in which the leader keeps its quorum.
  */

@@ -1,5 +1,5 @@
 /**
- * The part of the lease's model in which the leader keeps its quorum (extension/zkentrypoint/LearnerSessions.java). It has
+ * The part of the lease's model in which the leader keeps its quorum (LearnerSessions.java). It has
  * one learner, which may be a follower or an observer, and one session. At every step, each direction of the link may
  * work or fail, the client may send a ping, and the client may die.
  */
