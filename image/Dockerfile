@@ -15,18 +15,20 @@ RUN if ! [ -x /stage/node ] || ! [ -e /dist/start.cjs ]; then \
       echo 'The staged files are missing. Run scripts/build-image, which builds zk-entrypoint, fetches ZooKeeper and then builds this image.' >&2; exit 1; \
     fi
 
-# Builds a Java runtime with only the modules that the ZooKeeper server and CLI use, including JMX, TLS and Java agents,
-# and the flight recorder, which profilers need.
+# Builds a Java runtime with only the modules that the ZooKeeper server and CLI use, including JMX and TLS. Monitoring
+# agents need java.desktop, for java.beans, and java.net.http. Profilers need the flight recorder.
 FROM ${BASE} AS java
 ARG JAVA=25
 ARG APT_OPTIONS=
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get ${APT_OPTIONS} -q update \
  && apt-get -q install -y --no-install-recommends openjdk-${JAVA}-jdk-headless binutils openssl
-ARG MODULES=java.base,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
+ARG MODULES=java.base,java.desktop,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.net.http,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
 # snappy-java would unpack its native library into /tmp, which fails if that is mounted noexec. Netty and snappy-java
-# load native libraries and Netty uses sun.misc.Unsafe, which Java would warn about at every start.
+# load native libraries and Netty uses sun.misc.Unsafe, which Java would warn about at every start. --strip-debug keeps
+# the separate files with debug symbols, which in Debian's Java have over 700 MB.
 RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-pages --compress zip-6 --output /opt/java \
+      --exclude-files='**.debuginfo,**.diz' \
       --add-options=' -Dorg.xerial.snappy.use.systemlib=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow' \
  && cp /usr/lib/jvm/java-${JAVA}-openjdk-*/release /opt/java/release.full \
  && dpkg-query --status openjdk-${JAVA}-jre-headless >/java.status \

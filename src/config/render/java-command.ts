@@ -43,7 +43,10 @@ export function buildJavaCommand(
     args: [
       `-Dzookeeper.log.dir=${settings.logDir}`,
       buildLoggingFlag(input, paths.logging),
-      ...(input.classArchive === undefined ? [] : [`-XX:SharedArchiveFile=${input.classArchive}`]),
+      // Java logs errors if it cannot use all of the archive, as with JMX or an agent, although it then starts normally.
+      ...(input.classArchive === undefined
+        ? []
+        : [`-XX:SharedArchiveFile=${input.classArchive}`, '-Xlog:cds*=off']),
       ...buildDefaultJvmFlags(settings),
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),

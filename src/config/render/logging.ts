@@ -97,6 +97,8 @@ function resolveLoggingOptions(input: PlanInput) {
       // versions also log every accepted connection.
       ['org.apache.zookeeper.server.NIOServerCnxn', 'WARN'],
       ['org.apache.zookeeper.server.NettyServerCnxn', 'WARN'],
+      // This logger would say that nothing is purged, because the supervisor purges instead of ZooKeeper.
+      ...(input.isSupervised ? [['org.apache.zookeeper.server.DatadirCleanupManager', 'WARN'] as const] : []),
       // This logger writes a line for every TLS connection, which slows a member down when all clients reconnect.
       ...(level === 'INFO' && usesNetty(settings) ? [[X509_LOGGER, 'WARN'] as const] : []),
       ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),

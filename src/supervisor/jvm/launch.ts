@@ -197,7 +197,9 @@ export function formatStartMessage({ ensemble, distribution, settings, heapBytes
     : 'standalone';
   const mode = ensemble.members.length === 1 ? singleMemberMode : ensemble.self.role;
   const portAndDirectories = `client port ${settings.clientPort}, data ${settings.dataDir}, log ${settings.dataLogDir}`;
-  return `starting ZooKeeper ${formatZooKeeperVersion(distribution.version)} as ${describeLocalServer(ensemble)}, ${mode}: ${portAndDirectories}, heap ${formatBytes(heapBytes)}, ${java}`;
+  const hours = settings.purgeIntervalHours;
+  const purge = hours === 0 ? 'no scheduled purge' : `purge by zk-entrypoint every ${hours} h`;
+  return `starting ZooKeeper ${formatZooKeeperVersion(distribution.version)} as ${describeLocalServer(ensemble)}, ${mode}: ${portAndDirectories}, ${purge}, heap ${formatBytes(heapBytes)}, ${java}`;
 }
 
 /**

@@ -166,6 +166,12 @@ describe.skipIf(!canRunContainers)('a container into which a platform injects ag
   });
 });
 
+it.skipIf(!canRunContainers)('the image has at most 350 MB', async () => {
+  expect(Number(await runEngine('image', 'inspect', '--format', '{{.Size}}', image))).toBeLessThanOrEqual(
+    350e6,
+  );
+});
+
 it.skipIf(!canRunContainers)('no file in the image is setuid or setgid', async () => {
   expect(await listSetuidFiles(image)).toBe('');
 });

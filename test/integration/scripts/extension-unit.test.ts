@@ -8,6 +8,10 @@ const hasMaven = spawnSync('mvn', ['--version']).status === 0;
 
 it.runIf(hasMaven)('the unit tests of the Java extension pass', async () => {
   const flags = ['--batch-mode', '--no-transfer-progress', `-Dmaven.repo.local=${root}/.cache/maven`];
-  const { all } = await execa('mvn', [...flags, 'test'], { cwd: `${root}/extension`, all: true, reject: false });
+  const { all } = await execa('mvn', [...flags, 'test'], {
+    cwd: `${root}/extension`,
+    all: true,
+    reject: false,
+  });
   expect(all).toMatch(/Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/);
 });
