@@ -17,6 +17,7 @@ const TIMEOUT_MS = 6_000;
 /** A longer tick would round up the end of a session, and a shorter one would disconnect it under rule 4 of the lease. */
 const SETTINGS = { ZK_TICK_TIME: '1000', ZK_SYNC_LIMIT: '2000', ZK_MAX_SESSION_TIMEOUT: '120000' };
 const EPHEMERAL = 1;
+const NO_NODE = -101;
 
 describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an observer', () => {
   let ensemble: NetworkedEnsemble;
@@ -31,7 +32,17 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
   });
   afterAll(() => ensemble?.close());
 
-  async function takeLock({ host, port }: LocalMember) {
+  /** After an outage, TCP takes some seconds to resume, and the learner then needs another ping. */
+  async function waitForLink({ host, port }: LocalMember): Promise<void> {
+    const client = await PipeliningClient.open({ host, port });
+    await client.send(request.sync('/'));
+    client.close();
+    await sleep(500);
+  }
+
+  async function takeLock(learner: LocalMember) {
+    await waitForLink(learner);
+    const { host, port } = learner;
     const holder = await PipeliningClient.open({ host, port }, { timeoutMs: TIMEOUT_MS });
     const rival = await PipeliningClient.open({ host: leader.host, port: leader.port });
     onTestFinished(() => {
@@ -42,7 +53,7 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
     const path = `/lock-${lockCount++}`;
     expect(await holder.send(request.create(path, '', EPHEMERAL))).toMatchObject({ error: 0 });
     const isHeld = async () => (await rival.send(request.exists(path))).error === 0;
-    return { holder, isHeld };
+    return { holder, rival, path, isHeld };
   }
 
   const FAULTS = {
@@ -66,6 +77,27 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
     await holder.connection.closed;
     expect(await isHeld()).toBe(true);
     await expect.poll(isHeld).toBe(false);
+  });
+
+  it('the holder of a lock is disconnected first if its follower is not heard, and reads old pings late', async () => {
+    const { follower } = learners;
+    const { holder, isHeld } = await takeLock(follower);
+    FAULTS['is not heard by the leader'](follower);
+    await pause([follower], 'JVM', () => sleep(3_500));
+    await holder.connection.closed;
+    expect(await isHeld()).toBe(true);
+  });
+
+  it('a link on which each write takes longer than the lease disconnects no client', async () => {
+    const { observer } = learners;
+    const { holder, rival, path, isHeld } = await takeLock(observer);
+    onTestFinished(ensemble.network.limitInbound(observer.id, 4));
+    void rival.sendMany(10, request.setData(path, 'x'.repeat(1_000_000)));
+    await rival.send(request.create(`${path}-done`));
+    await expect
+      .poll(() => holder.send(request.exists(`${path}-done`)))
+      .not.toMatchObject({ error: NO_NODE });
+    expect([holder.isOpen, await isHeld()]).toEqual([true, true]);
   });
 
   it('a flapping link keeps no dead client alive, and disconnects no living one', async () => {

@@ -20,6 +20,8 @@ export interface Network {
   disrupt(id: number, fault: NetworkFault): void;
   /** Drops the member's packets in both directions for a time. */
   blip(id: number, durationMs: number): Promise<void>;
+  /** Limits the rate of the packets to a member, until the returned function is called. */
+  limitInbound(id: number, mbitPerSecond: number): () => void;
   /** Removes all network faults from the member with the given id. */
   heal(id: number): void;
   /** Returns the listening ports in the member's network namespace, or none if the members share a namespace. */
@@ -39,6 +41,7 @@ export function createLoopbackNetwork(runId: number): Network {
     wrapCommand: (_, command) => [...command],
     disrupt: throwUnsupported,
     blip: throwUnsupported,
+    limitInbound: throwUnsupported,
     heal: throwUnsupported,
     listListeningPorts: () => [],
   };
@@ -75,6 +78,12 @@ export function createNamespaceNetwork(runId: number, memberCount: number): Netw
         'iptables -w -F',
       ];
       await execa('nice', ['-n', '-15', ...buildNsenterArgs(memberId), 'sh', '-ec', steps.join('\n')]);
+    },
+    limitInbound(memberId, mbitPerSecond) {
+      const device = ['dev', `${networkName}-${memberId}`, 'root'];
+      const limit = `tbf rate ${mbitPerSecond}mbit burst 128kb latency 50ms`;
+      runSystemCommand('tc', 'qdisc', 'add', ...device, ...limit.split(' '));
+      return () => void runSystemCommand('tc', 'qdisc', 'del', ...device);
     },
     heal(memberId) {
       runInNamespace(memberId, 'iptables -w -F');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isLongTestRun } from '../../support/long.ts';
 import { findViolation, type ModelEnsemble, measureWaitOnLateLinks, RULE, type Rule } from './lease-model.ts';
-import { findSessionViolation, type SessionRule } from './lease-sessions-model.ts';
+import { findSessionViolation, keepsClientOnSlowLink, type SessionRule } from './lease-sessions-model.ts';
 
 const THREE = { size: 3, voters: [0, 1, 2], leavers: [1, 2] };
 const OBSERVED = { ...THREE, size: 4 };
@@ -86,7 +86,12 @@ describe('the sessions on a learner that is cut off from a leader with a quorum'
     expect(findSessionViolation()).toBeUndefined();
   });
 
-  const controls: Record<keyof SessionRule, string> = {
+  it('stay connected on a slow link, but not without the part sparesPingAfterAnswer', () => {
+    expect(keepsClientOnSlowLink()).toBe(true);
+    expect(keepsClientOnSlowLink({ sparesPingAfterAnswer: false })).toBe(false);
+  });
+
+  const controls: Record<Exclude<keyof SessionRule, 'sparesPingAfterAnswer'>, string> = {
     renewsSessions: 'two holders',
     countsArrivalAsReport: 'two holders',
     allowsForDelay: 'two holders',
@@ -95,6 +100,8 @@ describe('the sessions on a learner that is cut off from a leader with a quorum'
     judgesByAnsweredPing: 'two holders',
     skipsOtherSessions: 'shortened grace',
     marksPings: 'two holders',
+    renewsForSparedPing: 'two holders',
+    datesPingsBack: 'two holders',
     disconnectsClients: 'two holders',
   };
 

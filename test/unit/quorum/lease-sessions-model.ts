@@ -1,7 +1,8 @@
 /**
  * The part of the lease's model in which the leader keeps its quorum (LearnerSessions.java). It has
  * one learner, which may be a follower or an observer, and one session. At every step, each direction of the link may
- * work or fail, the client may send a ping, and the client may die.
+ * work or fail, the leader and the client may each send a ping, and the client may die. Packets wait while a direction
+ * fails, and then arrive together. The model assumes that the newest ping among them is no older than MAX_DELAY.
  */
 
 /** The parts of the rule. The negative controls turn off one at a time. */
@@ -22,6 +23,12 @@ const SESSION_RULE = {
   skipsOtherSessions: true,
   /** Pings tell a learner that the leader does not hear it. */
   marksPings: true,
+  /** The first ping after an answer is never marked, because on a slow link each can be sent after a silence. */
+  sparesPingAfterAnswer: true,
+  /** If that ping is sent during a silence, the leader renews the sessions once more. */
+  renewsForSparedPing: true,
+  /** A learner dates an unmarked ping back by the time between it and a marked one that it reads later. */
+  datesPingsBack: true,
   /** A learner disconnects a client when its last unmarked ping is as old as the session timeout. */
   disconnectsClients: true,
 };
@@ -35,7 +42,7 @@ const LEASE = 2;
 const MAX_DELAY = 1;
 const GRACE = 6;
 /** No session outlasts the last report of it by more than this. */
-const MAX_LIFE = 4 * TIMEOUT;
+const MAX_LIFE = 6 * TIMEOUT;
 const NONE = -1;
 
 /** The numbers are ages, unless they say otherwise. */
@@ -49,8 +56,10 @@ interface State {
   sentAnswer: number;
   sentReport: boolean;
   leaderSilence: number;
-  /** Whether the ping of the previous step was marked. */
-  wasMarked: boolean;
+  hasNewAnswer: boolean;
+  /** The newest ping that is on its way, and the newest unmarked one. */
+  sentPing: number;
+  unmarkedPing: number;
   answered: number;
   reported: number;
   isRenewed: boolean;
@@ -60,14 +69,17 @@ interface State {
 
 interface Choice {
   readonly client: 'waits' | 'pings' | 'dies';
-  /** The delay of the ping that the learner reads, or NONE. */
-  readonly pingDelay: number;
+  readonly leaderPings: boolean;
+  readonly pingsArrive: boolean;
   readonly answersArrive: boolean;
 }
 
+const BOTH = [true, false];
 const CHOICES: readonly Choice[] = (['waits', 'pings', 'dies'] as const).flatMap((client) =>
-  [NONE, 0, MAX_DELAY].flatMap((pingDelay) =>
-    [true, false].map((answersArrive) => ({ client, pingDelay, answersArrive })),
+  BOTH.flatMap((leaderPings) =>
+    BOTH.flatMap((pingsArrive) =>
+      BOTH.map((answersArrive) => ({ client, leaderPings, pingsArrive, answersArrive })),
+    ),
   ),
 );
 
@@ -78,12 +90,12 @@ export function findSessionViolation(changes: Partial<SessionRule> = {}): Violat
   const pending = listFirstStates(rule);
   for (let from = pending.pop(); from; from = pending.pop())
     for (const choice of CHOICES) {
-      const state = { ...from };
-      stepLearner(state, choice, rule);
-      stepLeader(state, choice, rule);
+      if (from.client !== 'connected' && choice.client !== 'waits') continue;
+      const state = step(from, choice, rule);
+      if (state === undefined) continue;
       const violation = findViolation(from, state);
       if (violation) return violation;
-      const key = Object.values(state).join();
+      const key = encode(state);
       if (state.remaining === 0 || seen.has(key)) continue;
       seen.add(key);
       pending.push(state);
@@ -91,20 +103,60 @@ export function findSessionViolation(changes: Partial<SessionRule> = {}): Violat
   return undefined;
 }
 
+/** Checks whether a client keeps its connection if a large proposal, which takes longer than the lease, precedes each ping. */
+export function keepsClientOnSlowLink(changes: Partial<SessionRule> = {}): boolean {
+  const rule = { ...SESSION_RULE, ...changes };
+  let [state] = listFirstStates(rule);
+  for (let count = 1; count < MAX_LIFE && state; count += 1) {
+    const leaderPings = count % (LEASE + 1) === 0;
+    state = step(state, { client: 'waits', leaderPings, pingsArrive: true, answersArrive: true }, rule);
+  }
+  return state?.client === 'connected';
+}
+
 /** The session has just arrived on the learner, or it has yet to find the ensemble after an early election. */
 function listFirstStates({ countsArrivalAsReport }: SessionRule): State[] {
   const learner = { clientIdle: 0, isActive: false, learnerSilence: 0, sentAnswer: NONE, sentReport: false };
-  const healthy = { ...learner, leaderSilence: 0, wasMarked: false, answered: 0, isRenewed: false };
+  const pings = { hasNewAnswer: false, sentPing: NONE, unmarkedPing: NONE };
+  const healthy = { ...learner, ...pings, leaderSilence: 0, answered: 0, isRenewed: false };
   return [
     { client: 'connected', ...healthy, reported: countsArrivalAsReport ? 0 : NONE, remaining: TIMEOUT },
     { client: 'elsewhere', ...healthy, reported: NONE, remaining: TIMEOUT + GRACE },
   ];
 }
 
+/** What the learner has heard matters only while its client is connected. */
+function encode(state: State): string {
+  const irrelevant = state.client !== 'connected' && { learnerSilence: 0, unmarkedPing: NONE };
+  return Object.values({ ...state, ...irrelevant }).join();
+}
+
 const grow = (age: number, limit = MAX_LIFE + 1) => (age === NONE ? NONE : Math.min(limit, age + 1));
 const isSilent = ({ leaderSilence }: State) => leaderSilence >= LEASE;
 
-function stepLearner(state: State, { client, pingDelay }: Choice, rule: SessionRule): void {
+/** Returns undefined if the step breaks the assumption about the delay. */
+function step(from: State, choice: Choice, rule: SessionRule): State | undefined {
+  const state = {
+    ...from,
+    sentPing: grow(from.sentPing, MAX_DELAY + 1),
+    unmarkedPing: grow(from.unmarkedPing, TIMEOUT + MAX_DELAY),
+  };
+  if (choice.leaderPings) sendPing(state, rule);
+  if (choice.pingsArrive && state.sentPing > MAX_DELAY) return undefined;
+  stepLearner(state, choice, rule);
+  stepLeader(state, choice, rule);
+  return state;
+}
+
+function sendPing(state: State, rule: SessionRule): void {
+  const isSpared = state.hasNewAnswer && rule.sparesPingAfterAnswer;
+  state.hasNewAnswer = false;
+  state.sentPing = 0;
+  if (isSpared || !rule.marksPings || !isSilent(state)) state.unmarkedPing = 0;
+  if (isSpared && isSilent(state) && rule.renewsForSparedPing) state.leaderSilence = LEASE - 1;
+}
+
+function stepLearner(state: State, { client, pingsArrive }: Choice, rule: SessionRule): void {
   if (state.client === 'connected' && client === 'dies') state.client = 'gone';
   const isConnected = state.client === 'connected';
   const pings = isConnected && (client === 'pings' || state.clientIdle + 1 >= TIMEOUT / 3);
@@ -112,10 +164,11 @@ function stepLearner(state: State, { client, pingDelay }: Choice, rule: SessionR
   state.isActive ||= pings;
   state.learnerSilence = grow(state.learnerSilence, TIMEOUT);
   state.sentAnswer = grow(state.sentAnswer);
-  if (pingDelay !== NONE) {
-    const isMarked = rule.marksPings && (pingDelay === 0 ? isSilent(state) : state.wasMarked);
-    if (!isMarked) state.learnerSilence = 0;
-    state.sentAnswer = pingDelay;
+  if (pingsArrive && state.sentPing !== NONE) {
+    if (state.unmarkedPing !== NONE)
+      state.learnerSilence = rule.datesPingsBack ? state.unmarkedPing - state.sentPing : 0;
+    state.sentAnswer = state.sentPing;
+    state.sentPing = state.unmarkedPing = NONE;
     state.sentReport ||= state.isActive;
     state.isActive = false;
   }
@@ -123,7 +176,7 @@ function stepLearner(state: State, { client, pingDelay }: Choice, rule: SessionR
 }
 
 function stepLeader(state: State, { answersArrive }: Choice, rule: SessionRule): void {
-  state.wasMarked = isSilent(state);
+  const wasSilent = isSilent(state);
   state.leaderSilence = grow(state.leaderSilence, LEASE);
   state.answered = grow(state.answered);
   state.reported = grow(state.reported);
@@ -131,12 +184,13 @@ function stepLeader(state: State, { answersArrive }: Choice, rule: SessionRule):
   if (state.remaining === 0) return;
   if (answersArrive && state.sentAnswer !== NONE) {
     state.leaderSilence = 0;
+    state.hasNewAnswer = true;
     state.answered = rule.judgesByAnsweredPing ? state.sentAnswer : 0;
     if (state.sentReport) Object.assign(state, { reported: 0, isRenewed: false, remaining: TIMEOUT });
     state.sentAnswer = NONE;
     state.sentReport = false;
   }
-  if (state.wasMarked || !isSilent(state) || !deservesRenewal(state, rule)) return;
+  if (wasSilent || !isSilent(state) || !deservesRenewal(state, rule)) return;
   state.remaining = TIMEOUT + (rule.allowsForDelay ? MAX_DELAY : 0);
   state.isRenewed = !rule.renewsAgain;
 }

@@ -9,7 +9,8 @@ import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
  * last until it has disconnected their clients ({@link DeadNodeWatch}). docs/design/extension.md explains the rule, and
  * test/unit/quorum/lease-sessions-model.ts checks it. Times are those of {@link Lease#now}.
  *
- * <p>Threads: any thread may record and ask. Only the DeadNodeWatch calls {@link #step} and {@link #forgetQuiet}.
+ * <p>Threads: any thread may record and ask. Only the DeadNodeWatch calls {@link #step} and {@link #forgetQuiet}. The
+ * monitor guards the fields that are not final.
  */
 final class LearnerSessions {
   /** Allows for the delay of the last ping without {@link Ping#UNHEARD}, and for the disconnect itself. */
@@ -18,15 +19,18 @@ final class LearnerSessions {
   private final LeaderZooKeeperServer server;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
   /** When the last answer arrived. On a slow link, that is much later than when its ping was sent. */
-  private volatile long heardMs;
-  private volatile boolean isSilent;
+  private long heardMs;
+  private boolean isSilent;
+  private boolean hasNewAnswer;
+  private boolean needsRenewal;
 
   LearnerSessions(LeaderZooKeeperServer server) {
     this.server = server;
   }
 
-  void recordAnswer(long nowMs) {
+  synchronized void recordAnswer(long nowMs) {
     heardMs = nowMs;
+    hasNewAnswer = true;
   }
 
   /** The learner has created or resumed the session, or has had a request or a ping from its client. */
@@ -34,15 +38,28 @@ final class LearnerSessions {
     reports.put(sessionId, new Report(nowMs, timeoutMs));
   }
 
-  boolean isSilent() {
-    return isSilent;
+  /**
+   * Decides whether the ping that is about to be sent gets {@link Ping#UNHEARD}. The first after an answer never does,
+   * because on a slow link, each ping can follow a proposal that takes longer than the silence.
+   */
+  synchronized boolean markPing() {
+    boolean isSpared = hasNewAnswer;
+    hasNewAnswer = false;
+    needsRenewal |= isSpared;
+    return isSilent && !isSpared;
   }
 
-  /** Renews the sessions once for each silence. {@code answeredMs} is when the last answered ping was sent. */
-  void step(long nowMs, long answeredMs) {
-    boolean wasSilent = isSilent;
+  /** A silent learner needs one renewal after its last unmarked ping. */
+  private synchronized boolean takeRenewal(long nowMs) {
     isSilent = nowMs - heardMs > Lease.DURATION_MS;
-    if (wasSilent || !isSilent) return;
+    boolean isDue = isSilent && needsRenewal;
+    needsRenewal = !isSilent;
+    return isDue;
+  }
+
+  /** Renews the sessions if that is due. {@code answeredMs} is when the last answered ping was sent. */
+  void step(long nowMs, long answeredMs) {
+    if (!takeRenewal(nowMs)) return;
     forgetQuiet(answeredMs);
     Map<Long, Integer> firstTimeouts = server.getZKDatabase().getSessionWithTimeOuts();
     reports.forEach((sessionId, report) -> {

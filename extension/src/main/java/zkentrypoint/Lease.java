@@ -78,7 +78,7 @@ final class Lease {
   long stampPing(LearnerHandler handler) {
     boolean mayLeave = plainLearners.stream().noneMatch(peer::viewContains);
     Contact contact = findContact(handler);
-    boolean isUnheard = contact != null && contact.sessions.isSilent();
+    boolean isUnheard = contact != null && contact.sessions.markPing();
     return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0) | (isUnheard ? Ping.UNHEARD : 0);
   }
 

@@ -50,6 +50,8 @@ final class Link {
   private long stampReadMs;
   /** When the last ping was read that says that the leader hears this learner. Guarded by the monitor. */
   private long heardMs = Time.currentElapsedTime();
+  /** The stamp of that ping, or 0. Guarded by the monitor. */
+  private long heardStamp;
 
   Link(long leaderId, Socket socket, int healthPort, int... serverPorts) {
     this.leaderId = leaderId;
@@ -65,7 +67,13 @@ final class Link {
   synchronized void recordPing(long newStamp) {
     stamp = newStamp;
     stampReadMs = Time.currentElapsedTime();
-    if (!Ping.hasFlag(stamp, Ping.UNHEARD)) heardMs = stampReadMs;
+    if (!Ping.hasFlag(stamp, Ping.UNHEARD)) {
+      heardMs = stampReadMs;
+      heardStamp = stamp;
+    } else if (heardStamp != 0) {
+      // That ping may have waited for a retransmission. It is at least as old as this one shows.
+      heardMs = Math.min(heardMs, stampReadMs - (Ping.getSentMs(stamp) - Ping.getSentMs(heardStamp)));
+    }
   }
 
   synchronized long getLeaseAgeMs() {
