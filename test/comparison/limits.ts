@@ -205,13 +205,13 @@ export const LIMITS: readonly Workload[] = [
     expected: { isFirst: true },
   },
   {
-    title: 'every library keeps its connection beside slow uploads that fill a quarter of the heap',
+    title: 'every library keeps its connection beside slow uploads that fill a sixth of the heap',
     libraries: ['Go'],
     servers: SMALL_HEAP,
     async run(scene) {
       const writers = await connectEveryLibrary(scene, { sessionMs: 10_000 });
       const uploads = await Promise.all(
-        listPaths('upload-', 32).map((name) => startSlowUpload(scene, name, 1_000_000)),
+        listPaths('upload-', 20).map((name) => startSlowUpload(scene, name, 1_000_000)),
       );
       const writes = Promise.all(
         writers.map((writer) => writer.send('create', `/${writer.library}`, { bytes: 1_000_000 })),

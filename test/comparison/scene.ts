@@ -1,6 +1,6 @@
 /** One run of a workload on one side. */
 import type { LocalMember } from '../support/local-ensemble/member.ts';
-import { Client, type Observation } from './client.ts';
+import { Client, MODE, type Observation } from './client.ts';
 import type { ClientCommands, Library } from './libraries.ts';
 import { createLink, type Link, type LinkSettings } from './link.ts';
 import type { ServerOptions, Servers, Transport } from './servers.ts';
@@ -119,7 +119,12 @@ export class Scene {
     const scene = new Scene(this.#options);
     await scene
       .connect('cleaner', { library: 'Go' })
-      .then((client) => client.sendAll('delete', paths))
+      .then(async (client) => {
+        await client.sendAll('delete', paths);
+        // Plain ZooKeeper keeps its last 500 transactions, and 3.8 keeps three copies of each.
+        await client.send('create', '/small', { mode: MODE.ephemeral });
+        await client.sendAll('set', Array(500).fill('/small'), { bytes: 1 });
+      })
       .finally(() => scene.finish());
   }
 
