@@ -38,7 +38,7 @@
 {{- $host := print . "." $.Release.Namespace }}
 {{- $names = concat $names (list . $host (print $host ".svc") (print $host ".svc." $.Values.clusterDomain)) }}
 {{- end }}
-{{- concat $names .Values.tls.certManager.extraDnsNames | toYaml }}
+{{- concat $names .Values.tls.certManager.extraDnsNames | uniq | toYaml }}
 {{- end }}
 
 {{- /* The start of a Certificate whose Secret has the same name. Arguments: root, name, and optionally annotations. */}}

@@ -55,6 +55,14 @@ describe.skipIf(HELM_PATH === '')('the production values', () => {
     );
   });
 
+  it('name no host twice, which cert-manager refuses', async () => {
+    const names = ['zk.example.org', 'zk.default.svc.cluster.local', 'zk.example.org'];
+    const objects = await render('zk', `--set=tls.certManager.extraDnsNames={${names}}`);
+    const dnsNames = listAt(objects.find(({ name }) => name === 'zk-server-tls')?.tree, 'spec', 'dnsNames');
+    expect(dnsNames).toEqual(expect.arrayContaining(names));
+    expect(dnsNames).toEqual([...new Set(dnsNames)]);
+  });
+
   it('add only a Certificate for an application', async () => {
     const before = (await render('zk')).map(({ tree }) => JSON.stringify(tree));
     const changed = (await render('zk', WITH_APP)).filter(
