@@ -34,6 +34,8 @@ extraDeploy: []
 # Whether Helm may list the Services, StatefulSets and ConfigMaps of the namespace, to notice another ensemble whose Service
 # would select these pods, and the ConfigMaps of earlier revisions. Set it to false if Helm's role has only `get`.
 listObjects: true
+# Confirms an upgrade that turns off TLS or SASL for clients, or no longer requires it. Without it, such an upgrade is refused.
+allowSecurityDowngrade: false
 
 ## Image
 

@@ -159,6 +159,7 @@
 {{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
 {{- else }}
 {{- $problems = append $problems (include "zk-entrypoint.describeRename" .) }}
+{{- $problems = append $problems (include "zk-entrypoint.describeDowngrade" .) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
 {{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}

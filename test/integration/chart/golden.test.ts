@@ -26,6 +26,7 @@ import { describeChanges } from './changes.ts';
 /** The chart values that no golden-file test can set, and where they are tested instead. */
 const TESTED_ELSEWHERE = {
   enabled: 'package.test.ts tests it with a parent chart, and refused.test.ts without one',
+  allowSecurityDowngrade: 'downgrade.test.ts tests it with a running release',
   'persistence.enabled': 'false causes a finding, which a test below expects',
 };
 
