@@ -569,8 +569,10 @@ networkPolicy:
   # Whether to create a NetworkPolicy, which allows only members to connect to the quorum and election ports.
   enabled: true
   # Whether the client ports are open to all sources. If false, only pods with the label `<fullname>-client: "true"` and
-  # those that `ingressNSMatchLabels` and `ingressNSPodMatchLabels` select may connect.
-  allowExternal: true
+  # those that `ingressNSMatchLabels` and `ingressNSPodMatchLabels` select may connect. With `auto`, a new installation admits
+  # only its own namespace to a port that needs no credentials. See "NetworkPolicies" in docs/security.md.
+  # schema: {type: [boolean, string], enum: [true, false, auto]}
+  allowExternal: auto
   # Whether to allow all egress. If false, members may connect only to DNS and to each other.
   allowExternalEgress: true
   # Labels of the namespaces whose pods may connect as clients. It requires `allowExternal: false`.

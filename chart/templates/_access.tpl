@@ -115,3 +115,23 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- define "zk-entrypoint.closesPlaintextPortByVariable" -}}
 {{- if has (dict "name" "ZK_CLIENT_TLS" "value" "tls") .Values.extraEnvVars }}true{{ end }}
 {{- end }}
+
+{{- /* The client ports that admit only the release's namespace, separated by spaces. A port that is open may have clients
+       elsewhere, so only an installation begins this restriction, and the NetworkPolicy records it for the upgrades. */}}
+{{- define "zk-entrypoint.namespaceOnlyPorts" -}}
+{{- $values := .Values }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- $namespace := .Release.Namespace }}
+{{- $types := list $values.service.type (include "zk-entrypoint.memberServiceType" .) }}
+{{- $isExposed := or (has "LoadBalancer" $types) (has "NodePort" $types) }}
+{{- $needsLogin := and $values.auth.client.enabled $values.auth.client.required }}
+{{- if and $values.networkPolicy.enabled (eq (toString $values.networkPolicy.allowExternal) "auto") (not $isExposed) (not $needsLogin) }}
+{{- /* Argo CD renders every sync as an installation, but without a cluster. A real list is not empty even if it has no items. */}}
+{{- $seesCluster := or (and $values.listObjects (lookup "v1" "Service" $namespace "")) (lookup "v1" "ConfigMap" $namespace "kube-root-ca.crt") }}
+{{- $isNew := and .Release.IsInstall $seesCluster (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
+{{- if or $isNew (dig "metadata" "annotations" "zk-entrypoint/namespace-only" "" (lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name)) }}
+{{- $tls := $values.tls.client }}
+{{- list (and (not $values.service.disableBaseClientPort) "client") (and $tls.enabled (ne $tls.auth "need") "tls") | compact | join " " }}
+{{- end }}
+{{- end }}
+{{- end }}

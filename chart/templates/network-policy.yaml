@@ -1,11 +1,14 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "zk-entrypoint.releaseLabels" . }}
+{{- $namespaceOnly := include "zk-entrypoint.namespaceOnlyPorts" . | splitList " " | compact }}
+{{- $annotations := empty $namespaceOnly | ternary dict (dict "zk-entrypoint/namespace-only" "true") }}
+{{- $ports := list (and (not .Values.service.disableBaseClientPort) "client") (and .Values.tls.client.enabled "tls") | compact }}
 # Members may connect to all ports of other members. Other pods may connect only to the client, health and metrics ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .)) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .) "annotations" $annotations) | trim | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
@@ -34,12 +37,17 @@ spec:
         {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 8 }}
         {{- end }}
       {{- end }}
+    {{- range $namespaceOnly }}
+    {{- $ports = without $ports . }}
     - ports:
-        {{- if not .Values.service.disableBaseClientPort }}
-        - { port: client }
-        {{- end }}
-        {{- if .Values.tls.client.enabled }}
-        - { port: tls }
+        - { port: {{ . }} }
+      from:
+        - podSelector: {}
+    {{- end }}
+    {{- if $ports }}
+    - ports:
+        {{- range $ports }}
+        - { port: {{ . }} }
         {{- end }}
       {{- if not .Values.networkPolicy.allowExternal }}
       from:
@@ -57,6 +65,7 @@ spec:
           {{- end }}
         {{- end }}
       {{- end }}
+    {{- end }}
     {{- with .Values.networkPolicy.extraIngress }}
     {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 4 }}
     {{- end }}
