@@ -85,7 +85,10 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
   expect(await connect(3181, leaked)).toBe('accepted');
   await runStep(finish);
   const cross = await readTlsSecret(namespace, 'zk-clients-ca-2-cross');
+  const [save] = readSteps('Save and restore the CAs');
+  await namespace.shell(save);
   await runStep(cleanUp);
+  expect(await namespace.kubectl('get', 'secrets', '-o', 'name')).not.toMatch(/zk-clients-ca(-2-cross)?$/m);
   expect(await connect(3181, leaked)).toBe('refused');
   expect(await connect(3181, { ...leaked, cert: leaked.cert + cross.cert })).toBe('refused');
   expect(await connect(3181, await readTlsSecret(namespace, 'zk-client-leaked'))).toBe('accepted');
@@ -96,6 +99,7 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
   await runStep(issueMembers);
   expect(await connect(3888, oldMember)).toBe('accepted');
   await runStep(finishMembers);
+  await namespace.shell(save);
   await runStep(cleanUpMembers);
   const newMember = await readTlsSecret(namespace, 'zk-quorum-tls-2');
   for (const port of [2888, 3888])
