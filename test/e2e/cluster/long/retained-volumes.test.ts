@@ -6,23 +6,19 @@ import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
 it('the manual brings back the retained volumes of a deleted namespace', { timeout: 1_800_000 }, async () => {
   const [list, remove = '', free = ''] = readDocumentedBlocks('docs/recovery.md', 'Reuse retained volumes');
+  const [saveValues, retain = ''] = readDocumentedBlocks('docs/install.md', 'Prepare for the loss of the namespace');
   const namespace = await useNamespace('retained');
   const retained = new Set<string>();
   onTestFinished(async () => {
     if (retained.size > 0) await namespace.kubectl('delete', 'pv', ...retained, '--wait=false');
   });
-  /** Installs as if the StorageClass had the policy Retain, and returns the volumes. */
+  /** Installs, retains the volumes, and returns them. */
   const install = async () => {
     await ManagedRelease.installIn(namespace, 3, '--set=backup.enabled=true');
     await namespace.kubectl('wait', 'pvc', '--all', '--for=jsonpath={.status.phase}=Bound', '--timeout=5m');
     const volumes = (await namespace.kubectl('get', 'pvc', '--output=jsonpath={..volumeName}')).split(' ');
-    await namespace.kubectl(
-      'patch',
-      'pv',
-      ...volumes,
-      '--patch={"spec":{"persistentVolumeReclaimPolicy":"Retain"}}',
-    );
     for (const volume of volumes) retained.add(volume);
+    await namespace.shell(retain);
     return volumes;
   };
 
@@ -30,6 +26,8 @@ it('the manual brings back the retained volumes of a deleted namespace', { timeo
   await namespace.exec('zk-0', 'zkCli.sh', 'create', '/before', 'archived');
   await runBackupJob(namespace);
   await namespace.exec('zk-0', 'zkCli.sh', 'create', '/after', 'only-on-the-volumes');
+  await namespace.shell(saveValues);
+  expect(await namespace.shell('cat zk-values.yaml')).toMatch(/^backup:\n +enabled: true$/m);
   await namespace.recreate();
 
   await install();
