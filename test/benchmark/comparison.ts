@@ -45,6 +45,7 @@ async function measureWorkload(
 ): Promise<Row> {
   const library = workload.benchmark as Library;
   const what = `${workload.title} (${library}, ${ours.transport})`;
+  console.error(`bench: ${what}`);
   const measure = (servers: Servers) => async () => {
     const member = await servers.findMember('follower');
     const options = { commands, servers, member, library, root: `/workload-${rootCount++}` };
