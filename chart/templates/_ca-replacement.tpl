@@ -53,8 +53,9 @@
 {{- /* The StatefulSets' annotations that record how far each CA has come, as YAML. */}}
 {{- define "zk-entrypoint.caStepAnnotations" -}}
 {{- range $side := list "client" "quorum" }}
-{{- with (include "zk-entrypoint.privateCa" (dict "root" $ "side" $side) | fromJson).step }}
-zk-entrypoint/{{ $side }}-ca-step: {{ int . | quote }}
+{{- $ca := include "zk-entrypoint.privateCa" (dict "root" $ "side" $side) | fromJson }}
+{{- if $ca.isUsed }}
+zk-entrypoint/{{ $side }}-ca-step: {{ int $ca.step | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -70,6 +71,28 @@ zk-entrypoint/{{ $side }}-ca-step: {{ int . | quote }}
 {{- /* The P-256 public key of ca.crt in a Secret's data, in hex. Unlike the certificate, it outlasts a renewal of the CA. */}}
 {{- define "zk-entrypoint.caPublicKey" -}}
 {{ regexReplaceAll `-----[A-Z ]+-----|\s` (get . "ca.crt" | b64dec) "" | b64dec | printf "%x" | regexFind "2a8648ce3d030107034200.{130}" }}
+{{- end }}
+
+{{- /* Returns `true` if most voters already mount the Secrets of the wanted stage, as they do after the controller has refused a
+       change that skipped one. Arguments: root, side. */}}
+{{- define "zk-entrypoint.runsCaStage" -}}
+{{- $secretName := `"name":"[^"]*"` }}
+{{- $volume := print "tls-" .side }}
+{{- $wanted := list }}
+{{- range include "zk-entrypoint.tlsVolumes" .root | fromYamlArray }}
+{{- if eq .name $volume }}
+{{- $wanted = regexFindAll $secretName (toJson .projected.sources) -1 }}
+{{- end }}
+{{- end }}
+{{- $count := 0 }}
+{{- range until (int .root.Values.replicaCount) }}
+{{- range dig "spec" "volumes" list (lookup "v1" "Pod" $.root.Release.Namespace (printf "%s-%d" (include "zookeeper.fullname" $.root) .)) }}
+{{- if and (eq .name $volume) (deepEqual $wanted (regexFindAll $secretName (toJson (.projected).sources) -1)) }}
+{{- $count = add1 $count }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if gt (mul 2 $count) (int .root.Values.replicaCount) }}true{{ end }}
 {{- end }}
 
 {{- /* Describes the problems of one side's replacement, one per line. Arguments: root, side. */}}
@@ -97,8 +120,12 @@ tls.{{ .side }}.trustBundle would keep the members from trusting only the new CA
 {{- $live := include "zk-entrypoint.describeCaStep" (dict "root" $root "key" $ca.key "step" $liveStep) }}
 {{- $isRolledOut := ge (int (dig "status" "updatedReplicas" 0 .)) (int .spec.replicas) }}
 {{- if or (gt $step (add1 $liveStep)) (lt $step (sub $liveStep 1)) }}
+{{- if not (include "zk-entrypoint.runsCaStage" $) }}
 {{- $next := dict "root" $root "key" $ca.key "step" (gt $step $liveStep | ternary 1 -1 | add $liveStep) }}
 {{ $path }} would skip a stage, which locks out clients or members. {{ $set }} has {{ $live }}. Keep that, or set {{ include "zk-entrypoint.describeCaStep" $next }} first
+{{- end }}
+{{- else if and (lt $step $liveStep) $isReplacing (hasSuffix "=done" $live) (not (lookup "v1" "Secret" $namespace (print $name (eq $.side "client" | ternary "-clients-ca" "-quorum-ca") $ca.old))) }}
+{{ $path }} cannot go back, because the previous CA has been deleted, and cert-manager would create another. Keep {{ $live }}, or first restore that CA: see docs/security.md#save-and-restore-the-cas
 {{- else if and (gt $step $liveStep) (not $isRolledOut) (not (hasSuffix "=done" $live)) }}
 not every pod of {{ $set }} has the previous stage of {{ $path }} yet: repeat the upgrade with {{ $live }}, and let it finish
 {{- end }}

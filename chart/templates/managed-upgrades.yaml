@@ -4,8 +4,17 @@
 {{- if $values.managedUpgrades.enabled }}
 {{- $set := include "zookeeper.fullname" . }}
 {{- $deletion := dict "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- /* A check can leave the release in pending-rollback, which is worth the risk only if the rollback can delete data. */}}
-{{- $checksRollback := include "zk-entrypoint.deletesScaledClaims" . }}
+{{- /* A check can leave the release in pending-rollback, which is worth the risk only if the rollback can delete data or
+       replace a CA. Helm runs the hooks of the revision that it restores, so the first generation needs the check too. */}}
+{{- $deletesClaims := include "zk-entrypoint.deletesScaledClaims" . }}
+{{- $caSteps := list }}
+{{- range $side := list "client" "quorum" }}
+{{- $ca := include "zk-entrypoint.privateCa" (dict "root" $ "side" $side) | fromJson }}
+{{- if $ca.isUsed }}
+{{- $caSteps = append $caSteps (printf "%s=%d" $side (int $ca.step)) }}
+{{- end }}
+{{- end }}
+{{- $checksRollback := or $deletesClaims $caSteps }}
 
 {{- /* The permissions of the checks are hooks too, because the first upgrade needs them before Helm applies anything. */}}
 {{- $account := printf "%s-upgrade" $set }}
@@ -29,10 +38,13 @@
     "args" (list "wait-for-controller" $set)
     "hook" (dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-weight" "-999")) }}
 {{- if $checksRollback }}
+{{- /* If the PVCs stay, any number of voters is allowed. The largest one says that to every image. */}}
+{{- $checkedSize := empty $deletesClaims | ternary (list $set "--replicas=255") $size }}
+{{- $env := list (dict "name" "UPGRADE_RELEASE" "value" .Release.Name) (and $caSteps (dict "name" "UPGRADE_CA_STEPS" "value" (join "," $caSteps))) }}
 {{- $jobs = append $jobs
   (dict "name" (printf "%s-rollback" $set) "account" $account "labels" $labels "deadline" 270
-    "args" (prepend $size "check-rollback")
-    "env" (list (dict "name" "UPGRADE_RELEASE" "value" .Release.Name))
+    "args" (prepend $checkedSize "check-rollback")
+    "env" (compact $env)
     "hook" (dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "999")) }}
 {{- end }}
 

@@ -6,6 +6,7 @@ import { formatCommand } from '../operations/session.ts';
 import { formatResumeCommand } from '../operations/upgrade-status/pause.ts';
 import { getObserverSetName, type Release } from '../operations/upgrade-status/release.ts';
 import { countQuorum } from '../quorum/count-quorum.ts';
+import { describeSkippedStage } from './ca-steps.ts';
 
 /** An election can keep the members from confirming the membership for a moment. */
 const MAX_CONFIRMATIONS = 10;
@@ -124,6 +125,8 @@ function confirmRollOut(
 /** Returns what only the operator can resolve. */
 function findObstacle(input: RollOutInput): string | undefined {
   const { release, membership } = input;
+  const skippedStage = describeSkippedStage(release);
+  if (skippedStage !== undefined) return skippedStage;
   const [held] = listPods(input, ({ isOnHold }) => isOnHold);
   if (held !== undefined && (!membership?.hasQuorum || findOutdatedPod(release) !== undefined))
     return `${held} is on hold. To release it, run: ${formatCommand(input, `kubectl zk release ${held}`)}`;

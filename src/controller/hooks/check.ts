@@ -16,8 +16,13 @@ import {
 import { type Ensemble, findEnsemble } from '../../operations/cluster/select-ensemble.ts';
 import { assertQuorumRemains, isStaticMembership } from '../../operations/scale.ts';
 import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../operations/session.ts';
-import { getObserverSetName, QUERY_TIMEOUT_MS } from '../../operations/upgrade-status/release.ts';
+import {
+  getObserverSetName,
+  loadRelease,
+  QUERY_TIMEOUT_MS,
+} from '../../operations/upgrade-status/release.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { describeUnsafeRollback } from '../ca-steps.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 
 /** The Jobs have a deadline of 270 s, and a query of silent members can take a third of that. */
@@ -48,27 +53,39 @@ export async function checkUpgrade(session: Session, name: string, wanted: Sizes
 }
 
 /**
- * Refuses a rollback that would delete the PVCs of voters that the ensemble still needs. Helm leaves the release pending
- * after a failed pre-rollback hook, so the members' state matters only if voters are removed.
+ * Refuses a rollback that would delete the PVCs of voters that the ensemble still needs, or skip a stage of a CA. Helm leaves
+ * the release pending after a failed pre-rollback hook, so the members' state matters only if voters are removed.
  */
 export async function checkRollback(
-  session: Session,
+  session: Session & { readonly caSteps?: string | undefined },
   name: string,
   wanted: Sizes,
   helmRelease: string,
 ): Promise<void> {
   const removesVoters = ({ group, from, to }: Resize) => group === name && to < from;
-  try {
-    await assertSafeSize(session, name, wanted, removesVoters);
-  } catch (error) {
-    // Helm would compare the next rollback with this record, instead of with the revision that is deployed.
-    const cancel = `kubectl delete secret -l owner=helm,name=${helmRelease},status=pending-rollback`;
+  // Helm would compare the next rollback with this record, instead of with the revision that is deployed.
+  const cancel = `kubectl delete secret -l owner=helm,name=${helmRelease},status=pending-rollback`;
+  const refuse = (reason: string) => (error: unknown) => {
     throw addOutcome(
       error,
-      `The rollback was refused, because it could delete PVCs that have the only copies of some writes (whenScaled: Delete). Cancel it before you roll back or upgrade again: ${formatCommand(session, cancel)}`,
+      `The rollback was refused${reason}. Cancel it before you roll back or upgrade again: ${formatCommand(session, cancel)}`,
     );
-  }
-  session.print('the rollback deletes no PVC that the ensemble needs');
+  };
+  if (session.caSteps !== undefined)
+    await assertCasMayRollBack(session, name, session.caSteps).catch(refuse(''));
+  await assertSafeSize(session, name, wanted, removesVoters).catch(
+    refuse(', because it could delete PVCs that have the only copies of some writes (whenScaled: Delete)'),
+  );
+  session.print('the rollback deletes no PVC that the ensemble needs, and skips no stage of a CA');
+}
+
+function assertCasMayRollBack(session: Session, name: string, caSteps: string): Promise<void> {
+  const check = async () => {
+    const release = await loadRelease(session, name);
+    const problem = release && describeUnsafeRollback(release, caSteps);
+    if (problem !== undefined) throw new CliError(ExitCode.refused, problem);
+  };
+  return retryPassingErrors(session, name, check, RETRY_OPTIONS);
 }
 
 function assertSafeSize(

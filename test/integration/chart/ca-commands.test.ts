@@ -21,7 +21,10 @@ const read = (name: string) => {
 
 /** `issuers` are the CAs of the current stage. Each Secret has a Certificate of the same name. */
 async function useCluster(issuers: readonly string[], secrets: Readonly<Record<string, string>>) {
-  const store = await startSecretStore(issuers, Object.entries(secrets).map(([name, key]) => [name, read(key)]));
+  const store = await startSecretStore(
+    issuers,
+    Object.entries(secrets).map(([name, key]) => [name, read(key)]),
+  );
   onTestFinished(store.close);
   const cwd = createTempDirectory();
   // The store has no schemas, and cannot read the Protobuf that `create secret` sends.
@@ -39,13 +42,29 @@ async function useCluster(issuers: readonly string[], secrets: Readonly<Record<s
     ...store,
     cwd,
     run: async (commands: string) =>
-      (await execa('bash', ['-c', commands], { cwd, env, extendEnv: false, all: true, timeout: 120_000, reject: false })).all,
+      (
+        await execa('bash', ['-c', commands], {
+          cwd,
+          env,
+          extendEnv: false,
+          all: true,
+          timeout: 120_000,
+          reject: false,
+        })
+      ).all,
     readCopy: (name: string) => readFileSync(join(cwd, name, 'tls.key'), 'utf8'),
   };
 }
 
 describe.skipIf(KUBECTL_PATH === '')("the manual's commands", () => {
-  const REPLACED = { 'zk-clients-ca': 'old', 'zk-server-tls': 'old', 'zk-clients-ca-2-cross': 'new', 'zk-clients-ca-2': 'new', 'zk-server-tls-2': 'new', 'zk-quorum-ca': 'old' };
+  const REPLACED = {
+    'zk-clients-ca': 'old',
+    'zk-server-tls': 'old',
+    'zk-clients-ca-2-cross': 'new',
+    'zk-clients-ca-2': 'new',
+    'zk-server-tls-2': 'new',
+    'zk-quorum-ca': 'old',
+  };
   beforeAll(() => {
     for (const name of ['old', 'new']) openssl.issue(name, { extensions: [CA_EXTENSION] });
   });
@@ -61,7 +80,10 @@ describe.skipIf(KUBECTL_PATH === '')("the manual's commands", () => {
   });
 
   it('delete nothing before the last stage', async () => {
-    const { run, secrets } = await useCluster(['zk-clients-ca', 'zk-clients-ca-2-cross', 'zk-clients-ca-2'], REPLACED);
+    const { run, secrets } = await useCluster(
+      ['zk-clients-ca', 'zk-clients-ca-2-cross', 'zk-clients-ca-2'],
+      REPLACED,
+    );
     for (const commands of [save, deleteOld]) await run(commands);
     expect([...secrets.keys()]).toEqual(Object.keys(REPLACED));
   });
@@ -87,7 +109,9 @@ describe.skipIf(KUBECTL_PATH === '')("the manual's commands", () => {
   });
 
   it('copy the key of the cross-signed CA only once it exists', async () => {
-    const { run, secrets } = await useCluster(['zk-clients-ca-2', 'zk-clients-ca-3-cross'], { 'zk-clients-ca-2': 'old' });
+    const { run, secrets } = await useCluster(['zk-clients-ca-2', 'zk-clients-ca-3-cross'], {
+      'zk-clients-ca-2': 'old',
+    });
     await run(copyKey);
     expect([...secrets.keys()]).toEqual(['zk-clients-ca-2']);
     secrets.set('zk-clients-ca-3-cross', read('new'));

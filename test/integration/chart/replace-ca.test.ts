@@ -1,7 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { checkRollback } from '../../../src/controller/hooks/check.ts';
+import { planRollOut, type RollOutInput } from '../../../src/controller/plan-roll-out.ts';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import { CHART_PATH, HELM_PATH, runHelm } from '../../support/helm.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../support/openssl.ts';
 import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
@@ -9,8 +12,16 @@ import { useApiServer } from './rendered.ts';
 
 const openssl = createOpensslWorkspace();
 
+const rendered = new Map<string, Promise<KubernetesObject[]>>();
+
 /** Renders the production values at a step such as `clientsCa 2 trust`. */
-async function render(step: string, ...flags: string[]) {
+function render(step: string, ...flags: string[]): Promise<KubernetesObject[]> {
+  return flags.length > 0
+    ? renderAgain(step, flags)
+    : rendered.getOrInsertComputed(step, () => renderAgain(step, []));
+}
+
+async function renderAgain(step: string, flags: readonly string[]) {
   const [key, generation, stage] = step.split(' ');
   const { exitCode, stdout, stderr } = await runHelm(
     ...['template', 'zk', CHART_PATH, '-f', join(CHART_PATH, 'values-production.yaml')],
@@ -30,7 +41,49 @@ function listSecrets(workload: YamlValue | undefined, side: string) {
   return listAt(volume, 'projected', 'sources').map((source) => valueAt(source, 'secret'));
 }
 
-async function upgrade(from: string, to: string, { updatedReplicas = 3, secrets = {} } = {}) {
+function listPods(objects: KubernetesObject[]) {
+  const template = valueAt(find(objects, 'StatefulSet', 'zk'), 'spec', 'template') as { spec: object };
+  const ownerReferences = [{ kind: 'StatefulSet', name: 'zk' }];
+  return [0, 1, 2].map((ordinal) => ({
+    spec: { ...template.spec, subdomain: 'zk-headless' },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `zk-${ordinal}`, ownerReferences },
+  }));
+}
+
+/** Returns what the controller and the Jobs see while the StatefulSet has one step, and each pod has its own. */
+async function observe(declared: string, running: readonly string[]): Promise<RollOutInput['release']> {
+  const items = [find(await render(declared), 'StatefulSet', 'zk')];
+  for (const [ordinal, step] of running.entries()) items.push(listPods(await render(step))[ordinal] as never);
+  const { statefulsets: sets, pods } = parseResources({ items });
+  return { voters: sets[0], sets, pausedSets: [], ensemble: { pods } } as never;
+}
+
+/** Runs the check of the revision `to`, with what its hook passes. */
+async function rollBack(from: string, to: string, running = from): Promise<void> {
+  const [container] = listAt(
+    find(await render(to), 'Job', 'zk-rollback'),
+    'spec',
+    'template',
+    'spec',
+    'containers',
+  );
+  expect(valueAt(container, 'args')).toContain('--replicas=255');
+  const variable = listAt(container, 'env').find((each) => valueAt(each, 'name') === 'UPGRADE_CA_STEPS');
+  const { sets, ensemble } = await observe(from, Array(3).fill(running));
+  const cluster = { get: async () => ({ statefulsets: sets, pods: ensemble.pods }) };
+  const session = {
+    cluster,
+    caSteps: valueAt(variable, 'value'),
+    targetFlags: '',
+    now: Date.now,
+    print() {},
+  };
+  await checkRollback(session as never, 'zk', { voters: 255, observers: 0 }, 'zk');
+}
+
+async function upgrade(from: string, to: string, { updatedReplicas = 3, secrets = {}, running = from } = {}) {
   const set = { ...(find(await render(from), 'StatefulSet', 'zk') as object), status: { updatedReplicas } };
   const live = Object.entries(secrets).map(([name, text]) => {
     const content = Buffer.from(String(text)).toString('base64');
@@ -41,7 +94,13 @@ async function upgrade(from: string, to: string, { updatedReplicas = 3, secrets 
       data: { 'ca.crt': content, 'tls.key': content },
     };
   });
-  return render(to, '--is-upgrade', ...(await useApiServer(extractObjects([set, ...live] as YamlValue[]))));
+  return render(
+    to,
+    '--is-upgrade',
+    ...(await useApiServer(
+      extractObjects([set, ...live, ...listPods(await render(running))] as YamlValue[]),
+    )),
+  );
 }
 
 describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
@@ -107,6 +166,64 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
     ['quorumCa 2 trust', 'quorumCa 2 issue', 2, /repeat the upgrade with \S+generation=2,\S+stage=trust/],
   ])('refuses going from %s to %s with %i updated pods', async (from, to, updatedReplicas, message) => {
     await expect(upgrade(from, to, { updatedReplicas })).rejects.toThrow(message);
+  });
+
+  it('goes back from the last stage only while the old CA exists', async () => {
+    await expect(upgrade('quorumCa 2 done', 'quorumCa 2 issue')).rejects.toThrow(
+      'previous CA has been deleted',
+    );
+    await upgrade('quorumCa 2 done', 'quorumCa 2 issue', { secrets: { 'zk-quorum-ca': 'key' } });
+  });
+
+  it.each([
+    ['clientsCa 2 done', 'clientsCa 2 create'],
+    ['clientsCa 2 done', 'clientsCa 2 issue'],
+    ['quorumCa 2 issue', 'quorumCa 1 done'],
+    ['quorumCa 1 done', 'quorumCa 2 done'],
+    ['quorumCa 2 trust', 'quorumCa 2 issue', 'quorumCa 1 done'],
+  ])('refuses a rollback from %s to %s', async (from, to, running = from) => {
+    await expect(rollBack(from, to, running)).rejects.toThrow(
+      /could be locked out.*status=pending-rollback/s,
+    );
+  });
+
+  it.each([
+    ['quorumCa 1 done', 'quorumCa 1 done', undefined],
+    ['clientsCa 2 done', 'clientsCa 2 done', undefined],
+    ['clientsCa 2 issue', 'clientsCa 2 trust', undefined],
+    ['quorumCa 2 trust', 'quorumCa 2 issue', undefined],
+    ['quorumCa 2 done', 'quorumCa 2 issue', 'quorumCa 2 issue'],
+  ])('allows a rollback from %s to %s (pods: %s)', async (from, to, running) => {
+    await expect(rollBack(from, to, running)).resolves.toBeUndefined();
+  });
+
+  const plan = async (declared: string, running: readonly string[]) =>
+    planRollOut({ release: await observe(declared, running), history: [], hasRunningPods: false } as never);
+
+  it.each([
+    ['quorumCa 1 done', ['quorumCa 1 done', 'quorumCa 2 issue', 'quorumCa 2 issue']],
+    ['quorumCa 2 done', Array(3).fill('quorumCa 2 trust')],
+    ['clientsCa 2 create', Array(3).fill('clientsCa 2 done')],
+    ['clientsCa 2 done', Array(3).fill('clientsCa 1 done')],
+  ])('does not roll out %s to the pods of %j, and accepts the way back', async (declared, running) => {
+    const [key, generation, stage] = running[2].split(' ');
+    const message = expect.stringMatching(
+      `Upgrade with \\S+${key}.generation=${generation},\\S+stage=${stage},`,
+    );
+    expect(await plan(declared, running)).toEqual({ kind: 'fail', message });
+    await upgrade(declared, running[2], { running: running[2] });
+    expect(await plan(running[2], running)).toMatchObject({ kind: 'replace' });
+  });
+
+  it.each([
+    ['clientsCa', ['1 done', '2 create', '2 trust', '2 issue', '2 done', '3 create', '3 trust']],
+    ['quorumCa', ['1 done', '2 trust', '2 issue', '2 done', '3 trust']],
+  ])('rolls out each step of %s, in both directions', async (key, steps) => {
+    for (let index = 1; index < steps.length; index += 1) {
+      const [before = '', after = ''] = steps.slice(index - 1).map((step) => `${key} ${step}`);
+      expect(await plan(after, [before, before, after])).toMatchObject({ kind: 'replace' });
+      expect(await plan(before, [before, after, after])).toMatchObject({ kind: 'replace' });
+    }
   });
 
   it('refuses to go on until the key has been copied', async () => {

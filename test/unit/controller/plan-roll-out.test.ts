@@ -6,7 +6,11 @@ const [FIRST, SECOND] = ['zk-observer-100', 'zk-observer-101'] as const;
 
 /** Describes an ensemble whose two observers are scaled down, but still have their pods. */
 function scaleObservers(replicas: number, { down = '', terminating = '' }) {
-  const createSet = (name: string, spec: object) => ({ metadata: { name }, spec, status: {} });
+  const createSet = (name: string, spec: object) => ({
+    metadata: { name, annotations: {} },
+    spec,
+    status: {},
+  });
   const voters = createSet('zk', { replicas: 3, ordinals: { start: 0 } });
   const sets = [voters, createSet('zk-observer', { replicas, ordinals: { start: 100 } })];
   const names = [...VOTERS, FIRST, SECOND];

@@ -89,6 +89,11 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
   await namespace.shell(save);
   await runStep(cleanUp);
   expect(await namespace.kubectl('get', 'secrets', '-o', 'name')).not.toMatch(/zk-clients-ca(-2-cross)?$/m);
+  await expectRefusal('helm rollback zk 1', 'zk-rollback');
+  await namespace.shell(
+    'kubectl delete secret -l owner=helm,name=zk,status=pending-rollback; kubectl delete job zk-rollback',
+  );
+  expect(await namespace.kubectl('get', 'certificates', '-o', 'name')).not.toMatch(/zk-clients-ca$/m);
   expect(await connect(3181, leaked)).toBe('refused');
   expect(await connect(3181, { ...leaked, cert: leaked.cert + cross.cert })).toBe('refused');
   expect(await connect(3181, await readTlsSecret(namespace, 'zk-client-leaked'))).toBe('accepted');

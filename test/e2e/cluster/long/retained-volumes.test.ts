@@ -6,7 +6,10 @@ import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
 it('the manual brings back the retained volumes of a deleted namespace', { timeout: 1_800_000 }, async () => {
   const [list, remove = '', free = ''] = readDocumentedBlocks('docs/recovery.md', 'Reuse retained volumes');
-  const [saveValues, retain = ''] = readDocumentedBlocks('docs/install.md', 'Prepare for the loss of the namespace');
+  const [saveValues, retain = ''] = readDocumentedBlocks(
+    'docs/install.md',
+    'Prepare for the loss of the namespace',
+  );
   const namespace = await useNamespace('retained');
   const retained = new Set<string>();
   onTestFinished(async () => {
