@@ -117,7 +117,7 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- end }}
 
 {{- /* The client ports that admit only the release's namespace, separated by spaces. A port that is open may have clients
-       elsewhere, so only an installation begins this restriction, and the NetworkPolicy records it for the upgrades. */}}
+       elsewhere, so this applies only to a new ensemble, and to a port that the live policy does not open to others. */}}
 {{- define "zk-entrypoint.namespaceOnlyPorts" -}}
 {{- $values := .Values }}
 {{- $name := include "zookeeper.fullname" . }}
@@ -128,10 +128,21 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- if and $values.networkPolicy.enabled (eq (toString $values.networkPolicy.allowExternal) "auto") (not $isExposed) (not $needsLogin) }}
 {{- /* Argo CD renders every sync as an installation, but without a cluster. A real list is not empty even if it has no items. */}}
 {{- $seesCluster := or (and $values.listObjects (lookup "v1" "Service" $namespace "")) (lookup "v1" "ConfigMap" $namespace "kube-root-ca.crt") }}
-{{- $isNew := and .Release.IsInstall $seesCluster (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
-{{- if or $isNew (dig "metadata" "annotations" "zk-entrypoint/namespace-only" "" (lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name)) }}
+{{- $hasPast := or $values.restore.from (lookup "apps/v1" "StatefulSet" $namespace $name) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name)) }}
+{{- $isNew := and .Release.IsInstall $seesCluster (not $hasPast) }}
+{{- /* The chart's own rule for a port precedes those of extraIngress. Other charts' policies have no port named health. */}}
+{{- $admitsOthers := dict }}
+{{- range $rule := dig "spec" "ingress" list (lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name) }}
+{{- range $rule.ports }}
+{{- if not (hasKey $admitsOthers (toString .port)) }}
+{{- $_ := set $admitsOthers (toString .port) (ne (toJson $rule.from) `[{"podSelector":{}}]`) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- /* The clients of an open plaintext port must be able to move to TLS. */}}
+{{- if or $isNew (and (hasKey $admitsOthers "health") (not $admitsOthers.client)) }}
 {{- $tls := $values.tls.client }}
-{{- list (and (not $values.service.disableBaseClientPort) "client") (and $tls.enabled (ne $tls.auth "need") "tls") | compact | join " " }}
+{{- list (and (not $values.service.disableBaseClientPort) "client") (and $tls.enabled (ne $tls.auth "need") (not $admitsOthers.tls) "tls") | compact | join " " }}
 {{- end }}
 {{- end }}
 {{- end }}

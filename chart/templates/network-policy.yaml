@@ -2,13 +2,12 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "zk-entrypoint.releaseLabels" . }}
 {{- $namespaceOnly := include "zk-entrypoint.namespaceOnlyPorts" . | splitList " " | compact }}
-{{- $annotations := empty $namespaceOnly | ternary dict (dict "zk-entrypoint/namespace-only" "true") }}
 {{- $ports := list (and (not .Values.service.disableBaseClientPort) "client") (and .Values.tls.client.enabled "tls") | compact }}
 # Members may connect to all ports of other members. Other pods may connect only to the client, health and metrics ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .) "annotations" $annotations) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .)) | trim | nindent 2 }}
 spec:
   podSelector:
     matchLabels:

@@ -74,6 +74,22 @@ describe.skipIf(HELM_PATH === '')('the client ports', () => {
     expect(describeSources(await render({}, []))).toEqual({ client: 'everyone' });
   });
 
+  it.each<[Values, Values, object]>([
+    [{ ...MUTUAL_TLS, 'service.disableBaseClientPort': true }, MUTUAL_TLS, { client: 'namespace', tls: 'everyone' }],
+    [MUTUAL_TLS, TLS, { client: 'namespace', tls: 'everyone' }],
+    [OPEN, TLS, { client: 'everyone', tls: 'everyone' }],
+    [{}, TLS, { client: 'namespace', tls: 'namespace' }],
+  ])('after an upgrade from %j to %j admit %j', async (before, after, sources) => {
+    const upgraded = await upgrade(await install(before), { ...after, allowSecurityDowngrade: true });
+    expect(describeSources(upgraded)).toEqual(sources);
+  });
+
+  it('stay open if the installation brings back an ensemble', async () => {
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-zoo-zookeeper-0' } };
+    for (const objects of [await install({}, extractObjects([claim])), await install({ 'restore.from': 'latest' })])
+      expect(describeSources(objects)).toEqual({ client: 'everyone' });
+  });
+
   it('of an installation that may not list objects admit the namespace', async () => {
     const flags = await useApiServer([], { mayList: false });
     expect(describeSources(await render({ listObjects: false }, flags))).toEqual({ client: 'namespace' });
