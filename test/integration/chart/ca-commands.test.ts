@@ -77,7 +77,12 @@ describe.skipIf(KUBECTL_PATH === '')("the manual's commands", () => {
     for (const commands of [save, deleteOld, save, deleteOld]) await run(commands);
     expect(readCopy('zk-clients-ca-2')).toBe(read('new')['tls.key']);
     expect(existsSync(join(cwd, 'zk-clients-ca'))).toBe(false);
-    expect([...secrets.keys()]).toEqual(['zk-clients-ca-2', 'zk-server-tls-2', 'zk-quorum-ca', 'zk-server-tls-password']);
+    expect([...secrets.keys()]).toEqual([
+      'zk-clients-ca-2',
+      'zk-server-tls-2',
+      'zk-quorum-ca',
+      'zk-server-tls-password',
+    ]);
   });
 
   it('delete nothing before the last stage', async () => {

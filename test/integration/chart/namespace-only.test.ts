@@ -75,7 +75,11 @@ describe.skipIf(HELM_PATH === '')('the client ports', () => {
   });
 
   it.each<[Values, Values, object]>([
-    [{ ...MUTUAL_TLS, 'service.disableBaseClientPort': true }, MUTUAL_TLS, { client: 'namespace', tls: 'everyone' }],
+    [
+      { ...MUTUAL_TLS, 'service.disableBaseClientPort': true },
+      MUTUAL_TLS,
+      { client: 'namespace', tls: 'everyone' },
+    ],
     [MUTUAL_TLS, TLS, { client: 'namespace', tls: 'everyone' }],
     [OPEN, TLS, { client: 'everyone', tls: 'everyone' }],
     [{}, TLS, { client: 'namespace', tls: 'namespace' }],
@@ -85,8 +89,15 @@ describe.skipIf(HELM_PATH === '')('the client ports', () => {
   });
 
   it('stay open if the installation brings back an ensemble', async () => {
-    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-zoo-zookeeper-0' } };
-    for (const objects of [await install({}, extractObjects([claim])), await install({ 'restore.from': 'latest' })])
+    const claim = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data-zoo-zookeeper-0' },
+    };
+    for (const objects of [
+      await install({}, extractObjects([claim])),
+      await install({ 'restore.from': 'latest' }),
+    ])
       expect(describeSources(objects)).toEqual({ client: 'everyone' });
   });
 
