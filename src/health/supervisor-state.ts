@@ -35,6 +35,8 @@ export interface SupervisorSnapshot {
   readonly readiness: 'ruok' | 'serving';
   /** The naming schemes under which /metrics exports ZooKeeper's `mntr` values. */
   readonly metricNames: readonly ('provider' | 'prometheus' | 'exporter')[];
+  /** True if /metrics must omit the metrics for each top-level znode. */
+  readonly hidesZnodeNames?: boolean | undefined;
   /** Returns the most recent measurement of disk and memory usage. */
   readonly resources?: (() => ResourceUsageReport | undefined) | undefined;
   readonly nowMs: number;

@@ -1,5 +1,5 @@
 import type { RequestResult } from '../../util/request-result.ts';
-import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
+import { parseMntr, removePerNamespaceLines } from '../../zookeeper/four-letter/mntr.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { counterOfZxid } from '../../zookeeper/zxid.ts';
 import type {
@@ -27,7 +27,9 @@ export function formatMetricsResponse({
   counters,
 }: RouteInput): string {
   const hasResponded = mntr?.kind === 'answer';
-  const mntrValues = parseMntr(hasResponded ? mntr.text : '');
+  const { hidesZnodeNames = false } = supervisor;
+  const mntrText = hasResponded ? mntr.text : '';
+  const mntrValues = parseMntr(hidesZnodeNames ? removePerNamespaceLines(mntrText) : mntrText);
   return formatExposition([
     ...buildSupervisorMetrics(supervisor),
     ...buildProgressMetrics(supervisor, srvr),
@@ -45,7 +47,7 @@ export function formatMetricsResponse({
     }),
     ...buildServerMetrics(
       mntrValues,
-      hasResponded && mntrValues.size > 0 ? (mntr.shortened ?? false) : undefined,
+      hasResponded && mntrValues.size > 0 ? (mntr.shortened ?? hidesZnodeNames) : undefined,
     ),
     ...supervisor.metricNames.flatMap((namingScheme) =>
       METRIC_BUILDERS_BY_NAMING_SCHEME[namingScheme](mntrValues, hasResponded),
@@ -271,7 +273,7 @@ function buildServerMetrics(
     zookeeper_peer_state: [toInfoSamples({ state }), 'State of this member in the quorum.'],
     zk_entrypoint_namespaces_left_out: [
       areNamespacesOmitted,
-      'Whether the metrics per top-level znode (namespace) were omitted because there are too many top-level znodes.',
+      'Whether the metrics per top-level znode (namespace) were omitted, because there are too many or their names are private.',
     ],
   });
 }

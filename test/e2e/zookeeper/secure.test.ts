@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { SaslUser } from '../../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
@@ -81,6 +82,17 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       expect(await tryCreate(second, '/wrong', { ...ALICE, password: 'another-one-1' })).not.toBe('done');
       for (const command of ['sanity', 'status'])
         expect(await first.run([command])).toMatchObject({ exitCode: 0 });
+    });
+
+    it('the health port names no znode', async () => {
+      const [first] = secure.ensemble.members;
+      expect(await tryCreate(first, '/payroll', ALICE)).toBe('done');
+      // This is longer than the responses of ZooKeeper are cached.
+      await sleep(1_500);
+      for (const path of ['/metrics', '/status?verbose', '/']) {
+        const response = await fetch(`http://${first.host}:${first.healthPort}${path}`);
+        expect([response.status, (await response.text()).includes('payroll')], path).toEqual([200, false]);
+      }
     });
 
     it('a member loads a renewed certificate without a restart, but keeps the old certificate if the new one does not match its private key', async () => {

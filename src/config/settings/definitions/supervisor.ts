@@ -117,6 +117,12 @@ export const metricsSettings = {
       "The naming schemes for ZooKeeper's metrics in /metrics. `provider` uses the same names as ZooKeeper's Prometheus provider, so that existing dashboards work. `prometheus` uses zookeeper_* names that follow Prometheus conventions, with values in seconds and bytes. `exporter` uses the zk_* names of exporters that read the mntr command.",
     goesTo: '/metrics',
   }),
+  hasNamespaceMetrics: defineOptionalSetting('ZK_NAMESPACE_METRICS', booleanType, {
+    whenUnset: 'true if a client port admits anyone',
+    description:
+      'Whether /metrics has the metrics for each top-level znode. They reveal its name to anyone who can reach the port.',
+    goesTo: '/metrics',
+  }),
   metricsPorts: defineSetting('ZK_METRICS_PORTS', portListType, [], {
     description:
       "Additional ports that serve only /metrics. Use them to keep a scrape configuration that was written for another image. For example, exporter sidecars use 9141, and ZooKeeper's Prometheus provider uses 7000.",
