@@ -9,6 +9,8 @@
 #   RESTORE_FROM      the archive to restore: a name or "latest", optionally after a directory or an rclone directory
 #   STORAGE_TIMEOUT   for how many seconds a transfer may make no progress; the default is 75, and none for SAVE, LOAD and TIDY
 set -eu
+# An archive has every znode, whatever its ACL. The group keeps its access, which a volume with fsGroup needs.
+umask o=
 location=${REMOTE:-${DIRECTORY:-/backups}}
 timeout=${STORAGE_TIMEOUT:-75}
 

@@ -2,7 +2,7 @@
 import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
-import { fsyncDirectory, WriteFailure } from '../platform/fs/write.ts';
+import { fsyncDirectory, hideFromOtherUsers, WriteFailure } from '../platform/fs/write.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 export interface ArchiveOutput {
@@ -54,6 +54,7 @@ export async function openArchiveOutput(path: string): Promise<ArchiveOutput> {
 
 function openStandardOutput(): ArchiveOutput {
   assertNotTerminal(1, 'standard output');
+  hideFromOtherUsers(1);
   return {
     write: (chunk) =>
       new Promise((resolve, reject) => {

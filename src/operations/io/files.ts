@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { isQuarantine, QUARANTINE_WITHOUT_LOGS } from '../../backup/io/quarantined-input.ts';
 import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
 import { listDirectory } from '../../platform/fs/read.ts';
+import { hideFromOtherUsers } from '../../platform/fs/write.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
 import { type DataFile, InterruptedError } from '../session.ts';
@@ -98,6 +99,7 @@ async function packDirectory(path: string, copy: DataFile, signal: AbortSignal):
 }
 
 export async function writeOutput(file: DataFile, signal: AbortSignal): Promise<void> {
+  hideFromOtherUsers(1);
   for await (const chunk of file.read()) {
     if (signal.aborted) throw new InterruptedError();
     try {

@@ -2,6 +2,8 @@ import {
   chmodSync,
   constants,
   existsSync,
+  fchmodSync,
+  fstatSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -123,4 +125,27 @@ export function writeRenderedFile(file: RenderedFile): 'written' | 'unchanged' |
   }
   if (!isRegeneratedAtStartup) fsyncDirectory(dirname(path));
   return 'written';
+}
+
+/** The permission bits for users other than a file's owner and group. The group keeps its access, as fsGroup needs. */
+const OTHER_USERS = 0o007;
+
+/** Keeps other users from reading a regular file that the shell has opened for this process, if it may change its mode. */
+export function hideFromOtherUsers(descriptor: number): void {
+  tryOrUndefined(() => {
+    const stats = fstatSync(descriptor);
+    if (stats.isFile()) fchmodSync(descriptor, stats.mode & 0o777 & ~OTHER_USERS);
+  });
+}
+
+/** Calls `spawn` with a umask, which its child inherits, that keeps other users from reading new files. */
+export function withPrivateUmask<T>(spawn: () => T): T {
+  // Node.js can read the umask only by setting it.
+  const previous = process.umask(0o077);
+  process.umask(previous | OTHER_USERS);
+  try {
+    return spawn();
+  } finally {
+    process.umask(previous);
+  }
 }

@@ -5,6 +5,7 @@ import { execa, execaSync } from 'execa';
 import type { JavaCommand } from '../../config/render/java-command.ts';
 import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
 import { readHeadAndTail } from '../../platform/fs/read.ts';
+import { withPrivateUmask } from '../../platform/fs/write.ts';
 import type { OutputForwarder } from '../../platform/logging/output-forwarder.ts';
 import { getExecError, listPathCandidates } from '../../platform/process/executables.ts';
 import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/subprocess.ts';
@@ -53,20 +54,23 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     explainSpawnFailure({ path, code: getExecErrorCode(error) ?? 'UNKNOWN' });
   const logFlags = jsonConverter === undefined ? [] : [jsonConverter.flag];
   const [file = '', ...args] = [...buildSetprivPrefix(env), command.file, ...logFlags, ...command.args];
-  const subprocess = execa(file, args, {
-    ...getBaseExecaOptions(),
-    env,
-    extendEnv: false,
-    detached: true,
-    buffer: false,
-    // Spawning with 'inherit' also puts stdout back into blocking mode, which the JVM relies on (see subprocess.ts).
-    stdio: [
-      options.questionHandlers === undefined ? 'inherit' : 'pipe',
-      jsonConverter === undefined ? 'inherit' : 'pipe',
-      'pipe',
-      ...inheritDescriptors(inheritedDescriptors),
-    ],
-  });
+  // Snapshots, transaction logs and heap dumps contain every znode, whatever its ACL.
+  const subprocess = withPrivateUmask(() =>
+    execa(file, args, {
+      ...getBaseExecaOptions(),
+      env,
+      extendEnv: false,
+      detached: true,
+      buffer: false,
+      // Spawning with 'inherit' also puts stdout back into blocking mode, which the JVM relies on (see subprocess.ts).
+      stdio: [
+        options.questionHandlers === undefined ? 'inherit' : 'pipe',
+        jsonConverter === undefined ? 'inherit' : 'pipe',
+        'pipe',
+        ...inheritDescriptors(inheritedDescriptors),
+      ],
+    }),
+  );
   const { pid, nodeChildProcess } = subprocess;
   if (pid === undefined) return createFailedJvm(subprocess.then(explainFailure));
   forwardOutput(nodeChildProcess, options);

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -42,6 +42,12 @@ describe('the backup command', () => {
     });
     expect(await member.shell('$ZK backup --to - | (sleep 2; cat) > zk.tar')).toMatchObject({ exitCode: 0 });
     expect(await member.run('backup', '--verify', member.archive)).toMatchObject({ exitCode: 0 });
+  });
+
+  it('other users cannot read an archive that the shell has opened', async () => {
+    const member = await createStoppedMember(HEALTHY);
+    expect(await member.shell('umask 022; $ZK backup --to - > zk.tar')).toMatchObject({ exitCode: 0 });
+    expect(statSync(member.archive).mode & 0o777).toBe(0o640);
   });
 
   it.each(['| true', '> /dev/full'])(
