@@ -16,6 +16,7 @@ import { replaceUnwritableDirs, shouldLogToDataDir } from './compat/directories.
 import { createTranslatedValue, type ImageProfile } from './compat/image-profile.ts';
 import { mapValuesToSettings } from './compat/map-to-settings.ts';
 import { translateImageConfig } from './compat/translate.ts';
+import { findUnusedConfig } from './compat/unused-config.ts';
 import type { Machine } from './machine.ts';
 import { DEFAULT_DIRECTORIES } from './settings/data-directories.ts';
 import type { EnvFile } from './settings/env-file.ts';
@@ -114,7 +115,9 @@ export async function collectSettingSources(
   };
   return {
     sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
-    findings: findings.map(({ code, ...message }) => createFinding(code, message)),
+    findings: [...findings, ...findUnusedConfig({ variables, readText, inspector }, image?.id)].map(
+      ({ code, ...message }) => createFinding(code, message),
+    ),
     image,
     /** The variables of the process and of the env file. */
     variables,

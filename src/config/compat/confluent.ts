@@ -1,4 +1,9 @@
-import { createRulesForKeys, type ImageProfile, type TranslationRule } from './image-profile.ts';
+import {
+  createRulesForKeys,
+  type ImageProfile,
+  type Translation,
+  type TranslationRule,
+} from './image-profile.ts';
 
 /**
  * Creates a translation that turns a semicolon-separated list into numbered zoo.cfg keys, such as `server.1` and
@@ -33,6 +38,37 @@ const createJvmFlagsRule =
       ],
     };
   };
+
+const JMX_FLAG = '-Dcom.sun.management.jmxremote';
+
+/**
+ * Translates the system properties in KAFKA_JMX_OPTS. The variable replaces the flags with which Confluent's image turns
+ * off passwords and TLS, so Java's defaults apply, which require both. It opens no port here, and loads no agent.
+ */
+function translateJmxOptions(value: string): Translation {
+  const flags = value.split(/\s+/);
+  const isOn = (name: string) => {
+    const flag = flags.findLast((it) => it.startsWith(`${JMX_FLAG}.${name}=`));
+    return String(flag === undefined || /=true$/i.test(flag));
+  };
+  const isFor = (flag: string, ...names: string[]) =>
+    names.some((name) => flag.startsWith(`${JMX_FLAG}.${name}=`));
+  const ignored = flags.filter((flag) => !flag.startsWith('-D') || isFor(flag, 'port', 'rmi.port'));
+  const others = flags.filter((flag) => !ignored.includes(flag) && !isFor(flag, 'authenticate', 'ssl'));
+  return {
+    assignments: [
+      ['JMXAUTH', isOn('authenticate')],
+      ['JMXSSL', isOn('ssl')],
+      ['SERVER_JVMFLAGS', others.join(' ') || undefined],
+    ],
+    ...(ignored.length > 0 && {
+      behaviorChange: {
+        problem: 'only its system properties take effect, except for the ports',
+        remedy: 'set the port in KAFKA_JMX_PORT, and move other flags to JVMFLAGS',
+      },
+    }),
+  };
+}
 
 /** The TLS properties that exist for both client and quorum connections, as in ssl.crl and ssl.quorum.crl. */
 const TLS_PROPERTIES = [
@@ -127,11 +163,11 @@ export const confluent: ImageProfile = {
         ],
       ],
     }),
+    KAFKA_JMX_OPTS: translateJmxOptions,
     KAFKA_JMX_PORT: 'JMXPORT',
     KAFKA_JMX_HOSTNAME: 'JMXHOSTNAME',
   },
   ignoredVariables: {
-    KAFKA_JMX_OPTS: 'JVMFLAGS',
     KAFKA_GC_LOG_OPTS: 'JVMFLAGS',
     KAFKA_LOG4J_OPTS: 'ZK_LOG_LEVEL',
     ZOOKEEPER_LOG4J_LOGGERS: 'JVMFLAGS=-Dlogback.configurationFile=…',

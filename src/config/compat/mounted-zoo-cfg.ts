@@ -156,8 +156,12 @@ function createUnreadableFinding(
  * Matches the variables that zk-entrypoint reads from java.env and zookeeper-env.sh. Each of them is also a
  * zk-entrypoint setting of the same name.
  */
-const SUPPORTED_VARIABLE_PATTERN =
+export const SUPPORTED_VARIABLE_PATTERN =
   /^(JVMFLAGS|SERVER_JVMFLAGS|JMX(DISABLE|PORT|LOCALONLY|AUTH|SSL|LOG4J|HOSTNAME))$/;
+
+export const ADJACENT_FILES = ['zookeeper-env.sh', 'java.env', 'logback.xml', 'log4j.properties'];
+export const ADJACENT_FILE_REMEDY =
+  'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)';
 
 /**
  * Reads the JVM options from the files next to a mounted zoo.cfg, and warns about everything else in those files.
@@ -170,7 +174,7 @@ function readAdjacentFiles(
 ): Pick<MountedConfig, 'envVariables' | 'findings'> {
   const findings: CompatFinding[] = [];
   const values = new Map<string, string>();
-  for (const name of ['zookeeper-env.sh', 'java.env', 'logback.xml', 'log4j.properties']) {
+  for (const name of ADJACENT_FILES) {
     const path = `${directory}/${name}`;
     const file = readText(path);
     const isShellScript = name.includes('env');
@@ -185,7 +189,7 @@ function readAdjacentFiles(
     const ignoredParts = [...script.values.keys()].filter(
       (key) => !SUPPORTED_VARIABLE_PATTERN.test(key) && key !== 'ZK_SERVER_HEAP',
     );
-    if (!script.isFullyParsed) ignoredParts.push('lines other than NAME=value');
+    if (script.unparsedLines.length > 0) ignoredParts.push('lines other than NAME=value');
     if (!isShellScript || ignoredParts.length > 0)
       findings.push({
         code: 'ZK-DIALECT-011',
@@ -193,8 +197,7 @@ function readAdjacentFiles(
         problem: isShellScript
           ? `only JVM options are read from this file, and these parts have no effect: ${ignoredParts.join(', ')}`
           : 'the file is not used, and logs go to standard output',
-        remedy:
-          'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)',
+        remedy: ADJACENT_FILE_REMEDY,
       });
   }
   const heapSizeMiB = values.get('ZK_SERVER_HEAP');

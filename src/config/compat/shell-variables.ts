@@ -10,8 +10,8 @@ const NO_OP_LINE_PATTERN = /^\s*(#.*|export[\s\w]+)?$/;
 const VARIABLE_REFERENCE_PATTERN = /\$(?:(\w+)|\{(\w+)(?::?-([^}$`]*))?\})/g;
 
 /**
- * Evaluates the simple `NAME=value` assignments of a shell script. `isFullyParsed` is false if the script contains
- * anything else. If a variable refers to itself, as in `JVMFLAGS="-Xmx1g $JVMFLAGS"`, its value from the environment is
+ * Evaluates the simple `NAME=value` assignments of a shell script. `unparsedLines` has everything
+ * else that it does. If a variable refers to itself, as in `JVMFLAGS="-Xmx1g $JVMFLAGS"`, its value from the environment is
  * left out, because the caller adds that value later.
  */
 export function parseShellAssignments(text: string, variables: Variables) {
@@ -34,5 +34,5 @@ export function parseShellAssignments(text: string, variables: Variables) {
       return '';
     },
   );
-  return { values, isFullyParsed: unparsedText.split('\n').every((line) => NO_OP_LINE_PATTERN.test(line)) };
+  return { values, unparsedLines: unparsedText.split('\n').filter((line) => !NO_OP_LINE_PATTERN.test(line)) };
 }

@@ -53,10 +53,11 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
     ? detectImageProfile(foreignVariables)
     : detectImage(foreignVariables, input, mountedConfig !== undefined);
   const hasMixedImages = from === undefined && detection.conflictingVariables.length > 1;
+  const areLeftovers = hasReplicasOrEnsemble && !reliesOnForeignAccessRule(input);
   const findings = hasMixedImages
-    ? [createMixedImagesFinding(detection.conflictingVariables, hasReplicasOrEnsemble)]
+    ? [createMixedImagesFinding(detection.conflictingVariables, areLeftovers)]
     : [];
-  if (hasMixedImages && !hasReplicasOrEnsemble) return { values: new Map(), findings };
+  if (hasMixedImages && !areLeftovers) return { values: new Map(), findings };
   if (mountedConfig !== undefined && 'code' in mountedConfig)
     return { values: new Map(), findings: [mountedConfig] };
 
@@ -209,19 +210,33 @@ function suggestsEnsemble(variables: TranslationInput['variables']): boolean {
   );
 }
 
+/** Matches a `NAME=value` of another image that turns on TLS or authentication. */
+const ACCESS_RULE_PATTERN =
+  /^(ZOO_(ENABLE_(QUORUM_)?AUTH|TLS_\w+_ENABLE)|ZOOKEEPER_SSL_QUORUM)=(1|yes|true)$|^ZOOKEEPER_(SECURE_CLIENT_PORT|AUTH_PROVIDER_\w+)=/i;
+
+/** Checks whether only the variables of another image turn on TLS or authentication. */
+function reliesOnForeignAccessRule({ foreignVariables, variables }: TranslationInput): boolean {
+  const isOwnRule = (name: string) =>
+    /^ZK_\w*(TLS|USER[S_]|QUORUM_USER|LOGIN|KEYTAB)/.test(name) && variables[name];
+  return (
+    foreignVariables.some(([name, value]) => ACCESS_RULE_PATTERN.test(`${name}=${value}`)) &&
+    !Object.keys(variables).some(isOwnRule)
+  );
+}
+
 /**
- * Reports that variables of several different ZooKeeper images are set. This is normally an error. If ZK_REPLICAS or
- * ZK_ENSEMBLE is set, it is only a warning, because the variables are then leftovers from before the migration.
+ * Reports that variables of several different ZooKeeper images are set. This is an error, unless they are leftovers
+ * from before the migration.
  */
 function createMixedImagesFinding(
   variables: readonly ForeignVariable[],
-  hasReplicasOrEnsemble: boolean,
+  areLeftovers: boolean,
 ): CompatFinding {
   const variableDescriptions = variables.map(
     (variable) => `${variable.fullName} belongs to the ${variable.profiles[0]?.displayName}`,
   );
   return {
-    code: hasReplicasOrEnsemble ? 'ZK-DIALECT-002' : 'ZK-DIALECT-001',
+    code: areLeftovers ? 'ZK-DIALECT-002' : 'ZK-DIALECT-001',
     subject: variables.map((variable) => variable.fullName).join(', '),
     problem: `${variableDescriptions.join(' and ')}, so the source image is ambiguous and none of its variables is applied`,
     remedy: 'remove the variables that your previous image did not read',

@@ -41,7 +41,7 @@ export const migrationCodes = {
     severity: 'warning',
     title: 'A mounted configuration file is not used, or only in part',
     cause:
-      "The directory of the mounted zoo.cfg contains another configuration file, which ZooKeeper's own scripts would use. zk-entrypoint ignores all or part of that file. It reads only the JVM and JMX options from java.env and zookeeper-env.sh. It does not read logback.xml or log4j.properties, because it generates its own logging configuration.",
+      "ZooKeeper's own scripts would use a mounted file, of which zk-entrypoint ignores all or part. It reads only the JVM and JMX options from java.env and zookeeper-env.sh, and only beside a mounted zoo.cfg. It does not read logback.xml or log4j.properties, because it generates its own logging configuration.",
     fix: 'Move the options that you need from the file to environment variables of the pod (`JVMFLAGS`, `ZK_HEAP_SIZE`, `ZK_LOG_LEVEL`, `ZK_EXTRA_CONFIG`), and remove the file.',
   },
   'ZK-DIALECT-012': {
@@ -57,5 +57,12 @@ export const migrationCodes = {
     cause:
       'A variable or a mounted file lists several members, but that list is not in effect, so this server would run standalone. This happens if the name of the variable is misspelled, if the variable is meant for a different ZooKeeper image than your other variables, or if a mounted zoo.cfg or `ZK_REPLICAS=1` overrides the list. Every container with these settings would accept writes on its own (split brain).',
     fix: 'To run an ensemble, list its members in `ZK_ENSEMBLE`, and remove `ZK_REPLICAS=1`. If the servers have already run separately, their data differs: back up the one that you want to keep, and restore it into the ensemble on new volumes. To run a single server, remove the list that the message names.',
+  },
+  'ZK-DIALECT-014': {
+    severity: 'error',
+    title: 'An access rule of the previous image would be lost',
+    cause:
+      "The previous image applied a file or a variable that zk-entrypoint does not use, and that can restrict access. It is a mounted replacement for one of that image's templates or scripts, or it has JVM flags for authentication or TLS.",
+    fix: 'Move `zoo.cfg` lines to `ZK_EXTRA_CONFIG`, and JVM flags to `JVMFLAGS`. Then remove the mount or the variable.',
   },
 } satisfies CodeDefinitions;

@@ -64,13 +64,15 @@ describe('random environment variables of other ZooKeeper images', () => {
       );
       const isMixed = detectedProfile.conflictingVariables.length > 1;
       // Mixing the variables of two other ZooKeeper images is normally an error (ZK-DIALECT-001). If ZK_REPLICAS or
-      // ZK_ENSEMBLE is set, the mix is reported as ZK-DIALECT-002 instead and does not prevent startup.
+      // ZK_ENSEMBLE is set, the mix is reported as ZK-DIALECT-002 instead, unless it may restrict access.
       const hasNativeServerList = ['ZK_REPLICAS', 'ZK_ENSEMBLE', 'ZK_REPLICAS_FILE', 'ZK_ENSEMBLE_FILE'].some(
         (variable) => variables[variable]?.trim(),
       );
       const codes = findings.map(({ code }) => code);
-      assertInvariant(codes.includes('ZK-DIALECT-001') === (isMixed && !hasNativeServerList), codes);
-      assertInvariant(!isMixed || !hasNativeServerList || codes.includes('ZK-DIALECT-002'), codes);
+      const isRefused = codes.includes('ZK-DIALECT-001');
+      const mayRestrictAccess = foreignVariables.some(([name]) => /AUTH|TLS|SSL|SECURE/i.test(name));
+      if (!isMixed || !hasNativeServerList) assertInvariant(isRefused === isMixed, codes);
+      else assertInvariant(isRefused ? mayRestrictAccess : codes.includes('ZK-DIALECT-002'), codes);
       const settings = readSettings({ variables, files, foreign: mapValuesToSettings(values) });
       assertInvariant(Object.keys(settings.settings).length === settingEntries.length);
       for (const { problem, remedy } of [...findings, ...settings.findings])

@@ -1,0 +1,113 @@
+/** Reports what another image has read and zk-entrypoint does not. If that can restrict access, the server must not start. */
+import { formatShortList } from '../../util/escape.ts';
+import { listConfigPaths } from './detect.ts';
+import type { CompatFinding, ImageProfile, TranslationInput } from './image-profile.ts';
+import {
+  ADJACENT_FILE_REMEDY,
+  ADJACENT_FILES,
+  parseZooCfg,
+  SUPPORTED_VARIABLE_PATTERN,
+} from './mounted-zoo-cfg.ts';
+import { parseShellAssignments } from './shell-variables.ts';
+
+type Input = Pick<TranslationInput, 'variables' | 'readText' | 'inspector'>;
+
+/** The files with which the other images generate their configuration. A mount can put any rule into them. */
+const GENERATOR_PATHS = [
+  '/etc/confluent/docker/zookeeper.properties.template',
+  '/etc/confluent/docker/configure',
+  '/etc/confluent/docker/launch',
+  '/opt/bitnami/scripts/libzookeeper.sh',
+  '/opt/bitnami/scripts/zookeeper-env.sh',
+];
+
+/** Bitnami's image overwrites this file, unless a zoo.cfg is mounted. */
+const BITNAMI_GENERATED_PATH = '/opt/bitnami/zookeeper/conf/java.env';
+
+/** Confluent's image puts these on the command line too, although they are meant for logging. */
+const IGNORED_FLAG_VARIABLES = ['KAFKA_GC_LOG_OPTS', 'KAFKA_LOG4J_OPTS'];
+
+/** Matches a system property or a JMX variable, unless it is turned off. */
+const SETTING_PATTERN = /(?:-D([\w.]+)|\b(JMXAUTH|JMXSSL))=(?!["']?false)/g;
+const ACCESS_RULE_PATTERN =
+  /[aA]uth|AUTH|[sS]asl|SASL|\bssl|Ssl|SSL|[pP]assword|access\.file|jmxremote\.host|security\.(policy|properties)/;
+
+/** `image` is the one whose variables were translated, if any. */
+export function findUnusedConfig(input: Input, image: ImageProfile['id'] | undefined): CompatFinding[] {
+  const flagVariables = image === 'confluent' ? IGNORED_FLAG_VARIABLES : [];
+  return [
+    ...findMountedGenerators(input),
+    ...findUnusedFiles(input),
+    ...flagVariables.flatMap((name) => findLostRules(name, input.variables[name] ?? '', input)),
+  ];
+}
+
+function findMountedGenerators({ readText, inspector }: Input): CompatFinding[] {
+  return GENERATOR_PATHS.filter((path) => {
+    const file = readText(path);
+    // An image that is built on one of the others has its original files.
+    return (file.ok || file.exists) && (inspector.isMounted?.(path) ?? true);
+  }).map((path) => ({
+    code: 'ZK-DIALECT-014',
+    subject: path,
+    problem: 'the file is not used, and it may restrict access',
+    remedy: 'move your changes to ZK_EXTRA_CONFIG or JVMFLAGS, and remove the mount',
+  }));
+}
+
+/** Checks the files that bin/zkEnv.sh reads. Those beside a mounted zoo.cfg are applied in part (mounted-zoo-cfg.ts). */
+function findUnusedFiles(input: Input): CompatFinding[] {
+  const { variables, readText } = input;
+  const getDirectory = (path: string) => path.slice(0, path.lastIndexOf('/'));
+  const configPaths = listConfigPaths(variables);
+  const mountedPath = configPaths.find((path) => parseZooCfg(readText(path)) !== undefined);
+  const directories = new Set((mountedPath === undefined ? configPaths : [mountedPath]).map(getDirectory));
+  return [...directories].flatMap((directory) => {
+    // A directory with a generated zoo.cfg has the other generated files too.
+    const isOwn = mountedPath === undefined && readText(`${directory}/zoo.cfg`).ok;
+    return (isOwn ? ['zookeeper-env.sh'] : ADJACENT_FILES)
+      .map((name) => `${directory}/${name}`)
+      .flatMap((path) => checkFile(path, mountedPath !== undefined, input));
+  });
+}
+
+function checkFile(path: string, hasZooCfg: boolean, input: Input): CompatFinding[] {
+  const file = input.readText(path);
+  if (!file.ok || file.text.trim() === '' || (!hasZooCfg && path === BITNAMI_GENERATED_PATH)) return [];
+  const script = parseShellAssignments(path.match(/env(\.sh)?$/) ? file.text : '', input.variables);
+  const assignments = [...script.values]
+    .filter(([name]) => !hasZooCfg && SUPPORTED_VARIABLE_PATTERN.test(name))
+    .map(([name, value]) => `${name}=${value}`);
+  const lostRules = findLostRules(path, [...assignments, ...script.unparsedLines].join('\n'), input);
+  // The others have a warning already (readAdjacentFiles, checkIgnoredConfigFiles).
+  const needsWarning = !hasZooCfg && path !== '/conf/java.env';
+  if (lostRules.length > 0 || !needsWarning || input.inspector.isMounted?.(path) === false) return lostRules;
+  return [
+    {
+      code: 'ZK-DIALECT-011',
+      subject: path,
+      problem: 'the file is not used',
+      remedy: ADJACENT_FILE_REMEDY,
+    },
+  ];
+}
+
+/** Reports the access rules in an unused text, except those that the user has also set in a variable that is used. */
+function findLostRules(subject: string, text: string, { variables }: Input): CompatFinding[] {
+  const usedText = ['JVMFLAGS', 'SERVER_JVMFLAGS', 'KAFKA_OPTS', 'ZK_EXTRA_CONFIG']
+    .map((name) => variables[name])
+    .join(' ');
+  const names = [...text.matchAll(SETTING_PATTERN)]
+    .map(([, property, variable]) => property ?? variable ?? '')
+    .filter((name) => ACCESS_RULE_PATTERN.test(name))
+    .filter((name) => !variables[name] && !usedText.includes(`${name.replace(/^zookeeper\./, '')}=`));
+  if (names.length === 0) return [];
+  return [
+    {
+      code: 'ZK-DIALECT-014',
+      subject,
+      problem: `${formatShortList([...new Set(names)])} would have no effect here, but can restrict access`,
+      remedy: 'set that in the environment, for example in JVMFLAGS, or remove it',
+    },
+  ];
+}
