@@ -5,6 +5,7 @@ import {
   BackupRefusedError,
   type BackupSource,
   type BackupSourceOptions,
+  openBackupSource,
 } from '../backup/io/backup-source.ts';
 import { type VerifiedArchive, verifyArchive } from '../backup/io/verify.ts';
 import { deriveEnsembleName } from '../config/ensemble/ensemble-name.ts';
@@ -12,11 +13,14 @@ import { formatQuorumAddress } from '../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../config/resolve.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { queryLocalSrvrPatiently } from '../quorum/io/local-server.ts';
+import { PEER_TIMEOUT_MS, queryPeers } from '../quorum/io/query-peers.ts';
+import { findLeaderThatMayLack } from '../quorum/unsynced-copy.ts';
 import { listVolume } from '../storage/io/list-data-files.ts';
 import { readCopyRecord } from '../storage/io/read-copy.ts';
 import { readStateData, readStateFile } from '../storage/io/read-state-file.ts';
 import { readReach } from '../storage/reach.ts';
-import { describeConfiguredMember, isSoleMember } from '../supervisor/observation.ts';
+import { describeConfiguredMember, isSoleMember, readVolumeState } from '../supervisor/observation.ts';
+import { getJoinInput } from '../supervisor/startup/gates/history.ts';
 import { getRecordedLoadFailure } from '../supervisor/startup/load-failure.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
@@ -50,6 +54,26 @@ export async function writeArchive(
       );
     throw error;
   }
+}
+
+/** Opens the files for a backup of this member, unless they may have a write that a serving quorum has discarded. */
+export async function openMemberBackup(
+  config: ResolvedConfig,
+  period: Pick<BackupSourceOptions, 'sinceMs' | 'until'> = {},
+): Promise<BackupSource> {
+  const source = await openBackupSource({ ...describeVolume(config), ...period });
+  const member = describeConfiguredMember(config, '');
+  if (source.contents.isCommitted || member.peers.length === 0) return source;
+  const responses = await queryPeers(member.peers, config.settings, PEER_TIMEOUT_MS);
+  if (!responses.some(({ mode }) => mode === 'leader')) return source;
+  const input = getJoinInput({ member, volume: readVolumeState(member), responses, usedConsents: [] });
+  const leader = findLeaderThatMayLack(parseZxid(source.contents.last.zxid), input);
+  if (leader === undefined) return source;
+  source.close();
+  throw new BackupRefusedError(
+    'it has not synced with the serving quorum, which may have discarded its last writes',
+    `take the backup on ${leader.member.host}`,
+  );
 }
 
 export function describeVolume(config: ResolvedConfig): BackupSourceOptions {

@@ -1,5 +1,4 @@
 import type { Manifest } from '../../backup/archive.ts';
-import { openBackupSource } from '../../backup/io/backup-source.ts';
 import { confirmRequest } from '../../backup/io/confirmation.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { deriveEnsembleName, isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
@@ -13,7 +12,7 @@ import { allowsBackup, type ConfigFlags, loadBackupConfig, loadLocalConfig } fro
 import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { printLines, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
-import { describeVolume, writeArchive } from '../write-archive.ts';
+import { openMemberBackup, writeArchive } from '../write-archive.ts';
 
 /**
  * Runs `zk-entrypoint backup`, which writes or verifies an archive. Exits with code 69 if the archive would
@@ -54,9 +53,7 @@ export async function backup({
     throw new CliError(ExitCode.wrongFlags, '--until is earlier than --since');
   const config = await loadBackupConfig(flags);
   printToStderr(
-    formatArchiveSummary(
-      await writeArchive(config, to, () => openBackupSource({ ...describeVolume(config), sinceMs, until })),
-    ),
+    formatArchiveSummary(await writeArchive(config, to, () => openMemberBackup(config, { sinceMs, until }))),
   );
   return 0;
 }

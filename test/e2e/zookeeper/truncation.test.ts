@@ -1,6 +1,6 @@
 /** A leader that is elected again applies its uncommitted writes, and saves them in a snapshot (ZOOKEEPER-1558). */
 import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   hasDeadNodeWatch,
@@ -100,6 +100,16 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
     });
     await waitForServingMembers(old);
     await expectLeadersData(old);
+  });
+
+  it('is not backed up while the others serve without that write', async () => {
+    const { ensemble, old, leader, follower } = await discardWriteOfReelectedLeader();
+    await stop(old);
+    ensemble.heal();
+    const backUp = (member: LocalMember) => member.run(['backup', '--to', join(member.directory, 'zk.tar')]);
+    expect(await backUp(old)).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(leader.host) });
+    await stop(leader, follower);
+    expect(await backUp(old)).toMatchObject({ exitCode: 0 });
   });
 
   it('sets its snapshot aside if the others have written since, so that it gets no TRUNC', async () => {
