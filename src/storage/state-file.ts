@@ -35,6 +35,8 @@ const StartupVotersSchema = v.object({
   recordedFrom: v.optional(HexZxidSchema),
   /** True if the member decided to bootstrap the ensemble after all these voters had reported their volumes. */
   isBootstrap: v.optional(v.boolean()),
+  /** The identity of the marker file on the volume that made that decision (io/bootstrap-marker.ts). */
+  bootstrapMarker: v.optional(v.string()),
   /** The peer with other data that this member has waited for since that start (quorum/second-quorum.ts). */
   rivalId: v.optional(ServerIdSchema),
 });

@@ -13,6 +13,7 @@ import { getEnsembleForStartMode } from '../quorum/reconfig/decide-start-mode.ts
 import { isVoterSetUnchanged, type VoterChangeInput } from '../quorum/startup/static-list-change.ts';
 import { classifyVolumeData } from '../storage/data-files.ts';
 import { findHighestEpoch, hasNoEpoch, parseCurrentEpoch } from '../storage/epochs.ts';
+import { readBootstrapMarker } from '../storage/io/bootstrap-marker.ts';
 import { readVolumeContents } from '../storage/io/check-volume.ts';
 import { readStateFile } from '../storage/io/read-state-file.ts';
 import { readReach, readTimeline } from '../storage/reach.ts';
@@ -53,6 +54,8 @@ export interface VolumeState extends VolumeHistory {
   /** The parsed state file, if it is valid. */
   readonly stateData: StateFileData | undefined;
   readonly stateFileText: string;
+  /** The identity of the marker file of a decision to bootstrap, if there is one. */
+  readonly bootstrapMarker?: string | undefined;
   readonly membership: StoredDynamicConfig;
 }
 
@@ -141,7 +144,10 @@ export function readVolumeState(member: MemberDescription): VolumeState {
     isSoleMember(member, stateFile.stateFileResult, membership),
     readReach(stateFile.stateFileResult.kind === 'valid' ? stateFile.stateFileResult.stateData : undefined),
   );
-  return buildVolumeState(member, contents, { ...stateFile, membership });
+  return {
+    ...buildVolumeState(member, contents, { ...stateFile, membership }),
+    bootstrapMarker: readBootstrapMarker(settings.dataDir),
+  };
 }
 
 /**

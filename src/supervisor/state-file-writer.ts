@@ -9,6 +9,7 @@ import { makeDirectory, replaceFileAsync, replaceFileSync, wrapWriteErrors } fro
 import { mayHaveData } from '../quorum/reconfig/grow-single-server.ts';
 import { sameVoters } from '../quorum/voter-sets.ts';
 import type { ConflictKind } from '../storage/data-copy.ts';
+import { createBootstrapMarker } from '../storage/io/bootstrap-marker.ts';
 import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
 import { findRecordStart } from '../storage/io/record-start.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
@@ -103,9 +104,10 @@ export class StateFileWriter {
   recordBootstrap(): void {
     const { observation, decision } = this.#state;
     if (this.#scope.signal.aborted) return;
+    const bootstrapMarker = createBootstrapMarker(this.#lockedVolume.dataDir);
     // The consents and the running server are recorded when it starts.
     const record = createStartRecord(
-      { ...observation, usedConsents: [] },
+      { ...observation, volume: { ...observation.volume, bootstrapMarker }, usedConsents: [] },
       { ...decision, isBootstrapping: true },
     );
     this.#writeSync({ ...record, running: observation.volume.stateData?.running });
@@ -229,6 +231,7 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       hosts: hostsByVoterId,
       ...(decision.isBootstrapping &&
         !usedConsents.some(({ kind }) => kind === 'empty-volume') && { isBootstrap: true }),
+      ...(decision.isBootstrapping && { bootstrapMarker: volume.bootstrapMarker }),
       recordedFrom: recordedFrom.toString(16),
       ...(syncedAfter !== undefined && { syncedAfter }),
     },

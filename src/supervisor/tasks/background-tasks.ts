@@ -7,7 +7,8 @@ import type { ResourceUsageReport } from '../../health/supervisor-state.ts';
 import type { SyncActivity } from '../../health/sync-progress.ts';
 import { readTextWithReason } from '../../platform/fs/read.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
+import { deleteBootstrapMarker } from '../../storage/io/bootstrap-marker.ts';
+import { enqueueVolumeTask, waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import type { CertificateExpiry } from '../../util/certificate.ts';
 import type { MemberContext } from '../context.ts';
 import type { SupervisorScope } from '../scope.ts';
@@ -171,6 +172,10 @@ export class BackgroundTasks {
     if (input.extension?.jar !== undefined)
       void runner.runPeriodically('record of slowed clients', SLOWING_SAMPLE_INTERVAL_MS, () =>
         sampleSlowing(member),
+      );
+    if (state.volume.bootstrapMarker !== undefined)
+      void runner.run('end of the bootstrap', () =>
+        enqueueVolumeTask('write', () => deleteBootstrapMarker(settings.dataDir)),
       );
     void runner.run('restore record', () => recordServedRestore(member));
     void runner.run('first write detection', () => trackFirstWrite(member));

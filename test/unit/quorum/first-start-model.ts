@@ -2,6 +2,7 @@
  * Simulates the first start of an ensemble outside Kubernetes, where any port of a host may be closed. The members run
  * the real vote gate. A member can be asked on its health port, or on its client port until its JVM starts.
  */
+import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 import { FindingStore } from '../../../src/findings/store.ts';
 import type { Peer } from '../../../src/quorum/peer.ts';
@@ -30,6 +31,8 @@ const EVENT_TYPES = [
   'crash',
   'restart',
   'replace-volume',
+  'copy-volume',
+  'restore-copy',
   'toggle-health',
   'toggle-client',
   'toggle-quorum',
@@ -74,6 +77,8 @@ export interface Faults {
   readonly forgetsDecision?: boolean;
   /** A new volume has the decision to bootstrap. */
   readonly assumesDecision?: boolean;
+  /** A copy of a volume cannot be told from the original. */
+  readonly copiesMarker?: boolean;
 }
 
 interface Volume {
@@ -81,12 +86,16 @@ interface Volume {
   writes: number;
   epoch: number;
   record: Partial<StateFileData> | undefined;
+  /** The identity of the bootstrap's marker file. */
+  marker?: string | undefined;
 }
 
 class Host {
   readonly member: MemberDescription;
   readonly isOpen = { health: true, client: true, quorum: true };
   volume: Volume = { writes: -1, epoch: 0, record: undefined };
+  /** A copy from before the member has served. */
+  copy: Volume | undefined;
   /** While the JVM is `launching`, nothing listens on the client port. */
   phase: 'down' | 'checking' | 'launching' | 'electing' | 'serving' = 'down';
   responses: readonly Peer[] = [];
@@ -111,7 +120,10 @@ class Host {
     const { writes, epoch, record } = this.volume;
     const fileNames = writes > 0 ? DATA_FILES : writes === 0 ? ['snapshot.0'] : [];
     const epochFiles = { acceptedEpoch: String(epoch), currentEpoch: String(epoch) };
-    return createVolume(this.member, { fileNames, epochFiles, record });
+    return {
+      ...createVolume(this.member, { fileNames, epochFiles, record }),
+      bootstrapMarker: this.volume.marker,
+    };
   }
 
   observe(): Observation {
@@ -122,8 +134,16 @@ class Host {
   }
 
   recordStart(isBootstrap: boolean): void {
-    const { epoch, record } = this.volume;
-    this.volume.record = { ...record, begun: { voters: this.member.voters, epoch, isBootstrap } };
+    const { epoch, record, marker: bootstrapMarker } = this.volume;
+    this.volume.record = {
+      ...record,
+      begun: { voters: this.member.voters, epoch, isBootstrap, bootstrapMarker },
+    };
+  }
+
+  recordBootstrap(): void {
+    this.volume.marker = randomUUID();
+    this.recordStart(true);
   }
 
   /** Returns what another member learns by querying this one. */
@@ -188,6 +208,8 @@ class Model {
     const host = this.#hosts[(id - 1) % this.#hosts.length] as Host;
     if (type === 'crash' || type === 'restart' || type === 'replace-volume') host.phase = 'down';
     if (type === 'replace-volume') this.#replaceVolume(host);
+    if (type === 'copy-volume' && host.volume.epoch === 0) host.copy = { ...host.volume };
+    if (type === 'restore-copy') this.#restoreCopy(host);
     if (type === 'start' || type === 'restart') this.#start(host);
     if (type === 'query') this.#query(host);
     if (type === 'step') this.#step(host);
@@ -256,10 +278,18 @@ class Model {
 
   #replaceVolume(host: Host): void {
     host.volume = { writes: -1, epoch: 0, record: undefined };
-    if (this.#faults.assumesDecision) host.recordStart(true);
+    if (this.#faults.assumesDecision) host.recordBootstrap();
     this.#mustFormUnaided = false;
     // An ensemble that has lost every copy of its data cannot be told from a new one.
     if (this.#hosts.every(({ volume }) => volume.writes <= 0)) this.#acknowledged = 0;
+  }
+
+  #restoreCopy(host: Host): void {
+    const { copy } = host;
+    if (copy === undefined) return;
+    host.phase = 'down';
+    this.#replaceVolume(host);
+    host.volume = { ...copy, marker: this.#faults.copiesMarker ? copy.marker : randomUUID() };
   }
 
   #start(host: Host): void {
@@ -275,7 +305,7 @@ class Model {
       waiting: { info: () => undefined },
     } as unknown as StartupServices;
     if (this.#faults.forgetsDecision && host.volume.record?.begun) host.recordStart(false);
-    host.gate = createVoteGate(services, () => host.recordStart(true));
+    host.gate = createVoteGate(services, () => host.recordBootstrap());
     Object.assign(host, { phase: 'checking', emptyVote: undefined, wait: undefined });
     this.#query(host);
   }

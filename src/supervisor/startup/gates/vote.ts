@@ -234,7 +234,9 @@ function decideStartWithoutData(observation: Observation): BootstrapDecision {
 }
 
 function isBootstrapRecorded(observation: Observation): boolean {
-  return observation.volume.stateData?.begun?.isBootstrap === true && !hasVoterSetChanged(observation);
+  const { stateData, bootstrapMarker } = observation.volume;
+  const isOriginal = bootstrapMarker !== undefined && stateData?.begun?.bootstrapMarker === bootstrapMarker;
+  return isOriginal && stateData?.begun?.isBootstrap === true && !hasVoterSetChanged(observation);
 }
 
 function hasNoVote({ member, volume }: Observation): boolean {

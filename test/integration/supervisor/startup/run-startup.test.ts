@@ -1,12 +1,15 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import type { Log } from '../../../../src/platform/logging/logger.ts';
 import { AnnouncedStops } from '../../../../src/quorum/announced-stops.ts';
+import { readBootstrapMarker } from '../../../../src/storage/io/bootstrap-marker.ts';
 import { deleteHoldFile, writeHoldFile } from '../../../../src/storage/io/marker-files.ts';
 import { quarantineData } from '../../../../src/storage/io/quarantine.ts';
+import { readStateData } from '../../../../src/storage/io/read-state-file.ts';
 import { type LockedVolume, VolumeLock } from '../../../../src/storage/io/volume-lock.ts';
 import { STATE_FILE_NAME } from '../../../../src/storage/state-file.ts';
 import { ControlRequests } from '../../../../src/supervisor/control-requests.ts';
@@ -17,7 +20,7 @@ import { WaitReporter } from '../../../../src/supervisor/startup/waiting.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { writeVolume } from '../../../support/data-files.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
-import { findClosedPort } from '../../../support/tcp-servers.ts';
+import { findClosedPort, listenForTest, UNIQUE_LOOPBACK_ADDRESS } from '../../../support/tcp-servers.ts';
 import { encodeOperations, op } from '../../../support/transactions.ts';
 
 let root: string;
@@ -93,6 +96,31 @@ it('the startup checks open the health endpoint as their last step, and write on
   const { steps, result } = await beginStartup();
   expect((await result)?.state.decision).toMatchObject({ isBootstrapping: false });
   expect(steps).toEqual(['publish member', 'open endpoint', 'write files after zk-entrypoint.lock']);
+});
+
+it('a member records its decision to bootstrap, and the marker that ties it to the volume, before the server starts', async () => {
+  const { host } = UNIQUE_LOOPBACK_ADDRESS;
+  const member = {
+    id: 2,
+    instance: 'b',
+    ensemble: null,
+    domain: null,
+    servers: [],
+    voters: [1, 2],
+    known: [],
+  };
+  const status = { member: { ...member, volume: 'empty', waiting: true, emptyVote: 'yes' } };
+  const body = JSON.stringify({ entrypoint: {}, ...status });
+  const headers = { Server: 'zk-entrypoint', 'Content-Length': body.length };
+  const server = createServer((_, response) => response.writeHead(200, headers).end(body));
+  await using peer = await listenForTest(server, UNIQUE_LOOPBACK_ADDRESS);
+  const ZK_ENSEMBLE = `127.0.0.1:2888:3888;${host}:2889:3889`;
+  const variables = { ZK_REPLICAS: undefined, ZK_ENSEMBLE, ZK_MYID: '1', ZK_HEALTH_PORT: String(peer.port) };
+  const { result } = await beginStartup(variables);
+  expect((await result)?.state.decision).toMatchObject({ isBootstrapping: true });
+  const dataDir = join(root, 'data');
+  const bootstrapMarker = readBootstrapMarker(dataDir) ?? 'missing';
+  expect(readStateData(dataDir)?.begun).toMatchObject({ isBootstrap: true, bootstrapMarker });
 });
 
 it('startup is refused before the health endpoint opens if the data volume belongs to another member', async () => {

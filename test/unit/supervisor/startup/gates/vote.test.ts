@@ -152,6 +152,12 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
 const NO_FILES: readonly string[] = [];
 const SERVED_WITH_THREE = { members: [1, 2, 3] };
 
+interface StartOptions {
+  readonly record?: Partial<StateFileData>;
+  readonly variables?: Record<string, string>;
+  readonly bootstrapMarker?: string | undefined;
+}
+
 /**
  * Simulates the startup of member 1 in a three-member ensemble. `fileNamesPerRead` lists the data files that
  * the member finds each time it reads its volume.
@@ -159,15 +165,16 @@ const SERVED_WITH_THREE = { members: [1, 2, 3] };
 async function start(
   fileNamesPerRead: readonly (readonly string[])[],
   scenario: Partial<Scenario>,
-  { record, variables }: { record?: Partial<StateFileData>; variables?: Record<string, string> } = {},
+  { record, variables, bootstrapMarker }: StartOptions = {},
 ) {
   const member = await createMember(variables);
-  const volumes = fileNamesPerRead.map((fileNames) =>
-    createVolume(member, {
+  const volumes = fileNamesPerRead.map((fileNames) => ({
+    ...createVolume(member, {
       fileNames,
       record: record ?? (fileNames === DATA_FILES ? SERVED_WITH_THREE : undefined),
     }),
-  );
+    bootstrapMarker,
+  }));
   return runScenario(member, { peerStates: [['unreachable', 'unreachable']], volumes, ...scenario });
 }
 
@@ -211,17 +218,29 @@ describe('the startup check that decides whether a member may vote', () => {
   });
 
   it.each([
-    ['the same voters', [1, 2, 3], true],
-    ['other voters', [1, 2, 3, 4, 5], false],
+    ['the same voters', [1, 2, 3], 'original', true],
+    ['other voters', [1, 2, 3, 4, 5], 'original', false],
+    ['a copy of the volume', [1, 2, 3], 'copy', false],
+    ['a copy of the state file', [1, 2, 3], undefined, false],
   ])(
-    'a restarted member resumes a bootstrap only if it recorded that for its voters (case: %s)',
-    async (_case, voters, mayStart) => {
-      const record = { begun: { voters, epoch: 0, isBootstrap: true } };
+    'a restarted member resumes a bootstrap only if it recorded that on this volume, for its voters (case: %s)',
+    async (_case, voters, bootstrapMarker, mayStart) => {
+      const record = { begun: { voters, epoch: 0, isBootstrap: true, bootstrapMarker: 'original' } };
       const peerStates = [['electing without status', 'empty']] as const;
-      const { outcome } = await start([NO_FILES], { peerStates }, { record });
+      const { outcome } = await start([NO_FILES], { peerStates }, { record, bootstrapMarker });
       expect(outcome?.isBootstrapping ?? false).toBe(mayStart);
     },
   );
+
+  it.each([
+    [[1, 2, 3], 0],
+    [[1, 2, 3, 4, 5], 1],
+  ])('a decision to bootstrap with the voters %j is recorded again %i times', async (voters, count) => {
+    const record = { begun: { voters, epoch: 0, isBootstrap: true, bootstrapMarker: 'original' } };
+    const peerStates = [['decided', 'empty']] as const;
+    const result = await start([NO_FILES], { peerStates }, { record, bootstrapMarker: 'original' });
+    expect([result.outcome?.isBootstrapping, result.recordedAfterQueries.length]).toEqual([true, count]);
+  });
 
   it.each([
     [{}, 'the ensemble is new, restart zk-1, or open port 8090 there'],
