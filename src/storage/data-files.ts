@@ -65,8 +65,12 @@ export function isVolumeEmpty({ data, log }: VolumeListing): boolean {
   return [data, log].every(({ snapshots, logs }) => snapshots.length === 0 && logs.length === 0);
 }
 
-/** Marks a snapshot of an interrupted sync, or with discarded writes. ZooKeeper does not load it (Util.getZxidFromName). */
+/** Marks a snapshot of an interrupted sync. ZooKeeper does not load it (Util.getZxidFromName). */
 export const UNUSABLE_SNAPSHOT_PREFIX = 'snapshot.unusable.';
+/** Precedes the name of a snapshot with writes that a leader has discarded. After a rollback, it can be their only copy. */
+export const DISCARDED_PREFIX = 'discarded.';
+/** How many copies of each kind of quarantined data are kept. Older ones are deleted. */
+export const MAX_QUARANTINED_COPIES = 2;
 
 /** Matches the non-negative hexadecimal numbers that Java's Long.parseLong accepts. */
 const HEX_ZXID = /^\+?[0-9a-f]{1,40}$/i;

@@ -1,5 +1,12 @@
 import { MIB } from '../util/units.ts';
-import { type DataFile, UNUSABLE_SNAPSHOT_PREFIX, type VolumeListing } from './data-files.ts';
+import {
+  type DataFile,
+  DISCARDED_PREFIX,
+  MAX_QUARANTINED_COPIES,
+  parseDataDirListing,
+  UNUSABLE_SNAPSHOT_PREFIX,
+  type VolumeListing,
+} from './data-files.ts';
 
 export interface FreeSpace {
   readonly freeBytes: number;
@@ -134,10 +141,15 @@ export function selectPurgeableFiles(
       .filter(({ zxid }) => zxid < oldestRetainedZxid && zxid < limitZxid)
       .map(({ name }) => `${path}/${name}`);
   const unusableNames = data.names.filter((name) => name.startsWith(UNUSABLE_SNAPSHOT_PREFIX));
+  const discardedNames = data.names
+    .filter((name) => name.startsWith(DISCARDED_PREFIX))
+    .map((name) => name.slice(DISCARDED_PREFIX.length));
+  const oldDiscarded = parseDataDirListing(data.path, discardedNames).snapshots.slice(MAX_QUARANTINED_COPIES);
   return {
     snapshots: [
       ...listOlderPaths(data.snapshots, oldestRetainedZxid, data.path),
       ...unusableNames.map((name) => `${data.path}/${name}`),
+      ...oldDiscarded.map(({ name }) => `${data.path}/${DISCARDED_PREFIX}${name}`),
     ],
     logs: listOlderPaths(log.logs, firstRetainedLogZxid, log.path),
   };

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { listDirectory } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import { fsyncDirectory, wrapWriteErrors } from '../../platform/fs/write.ts';
-import { UNUSABLE_SNAPSHOT_PREFIX } from '../data-files.ts';
+import { MAX_QUARANTINED_COPIES, UNUSABLE_SNAPSHOT_PREFIX } from '../data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /**
@@ -11,8 +11,6 @@ import type { LockedVolume } from './volume-lock.ts';
  * here instead of being deleted.
  */
 export const QUARANTINE_DIR = 'zk-entrypoint.set-aside';
-/** How many quarantined copies of corrupt data are kept. Older ones are deleted. */
-const MAX_QUARANTINED_COPIES = 2;
 const RESTORE_QUARANTINE_PREFIX = 'before-restore-';
 const TIMESTAMP_NAME_PATTERN = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z$/;
 

@@ -9,7 +9,7 @@ import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { decideOnRunningServer, findConflict } from '../../quorum/join.ts';
 import type { Peer } from '../../quorum/peer.ts';
-import { UNUSABLE_SNAPSHOT_PREFIX } from '../../storage/data-files.ts';
+import { DISCARDED_PREFIX } from '../../storage/data-files.ts';
 import { createHistory } from '../../storage/io/create-history.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
@@ -120,7 +120,7 @@ export async function handleDiscardedSnapshots({
   state.hasDiscardedWrite = discarded.some((file) => file === data.snapshots[0]);
   if (state.hasDiscardedWrite || signal.aborted) return;
   for (const { name } of discarded) {
-    const newName = name.replace('snapshot.', UNUSABLE_SNAPSHOT_PREFIX);
+    const newName = DISCARDED_PREFIX + name;
     await enqueueVolumeTask('write', () => promises.rename(join(data.path, name), join(data.path, newName)));
     log.write(
       'info',

@@ -1,7 +1,8 @@
 /** A leader that is elected again applies its uncommitted writes, and saves them in a snapshot (ZOOKEEPER-1558). */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { DISCARDED_PREFIX } from '../../../src/storage/data-files.ts';
 import {
   hasDeadNodeWatch,
   lacksPacketFilter,
@@ -31,6 +32,14 @@ const EARLIER_RELEASE = '4179c161';
 function listSnapshotsWithDiscardedWrite(member: LocalMember): string[] {
   return listMemberSnapshots(member).filter(
     (path) => /^snapshot\.[0-9a-f]+$/.test(basename(path)) && readFileSync(path).includes('/discarded'),
+  );
+}
+
+/** Lists the copies of that write under a name that the purge spares. */
+function listKeptCopies({ directory }: LocalMember): string[] {
+  const path = join(directory, 'data/version-2');
+  return readdirSync(path).filter(
+    (name) => name.startsWith(DISCARDED_PREFIX) && readFileSync(join(path, name)).includes('/discarded'),
   );
 }
 
@@ -75,6 +84,7 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
     expect(listSnapshotsWithDiscardedWrite(old)).toEqual([]);
     await restartMemberAndWait(old);
     await expectLeadersData(old);
+    expect(listKeptCopies(old)).toHaveLength(1);
   });
 
   it('completes a quorum whose leader has an older zxid than that write, and starts again, also after a rollback', async () => {
@@ -119,6 +129,7 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
     await waitForServingMembers(old);
     await expectLeadersData(old);
     await expect.poll(() => listSnapshotsWithDiscardedWrite(old), { timeout: 30_000 }).toEqual([]);
+    expect(listKeptCopies(old)).toHaveLength(1);
   });
 
   it('is named by status if it runs without the extension, even if only one other member serves', async () => {

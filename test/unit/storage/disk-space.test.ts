@@ -94,6 +94,12 @@ describe('purging old files when disk space is low', () => {
     expect(listPurged([...SNAPSHOTS, ...LOGS], [], 5)).toEqual([]);
   });
 
+  it('the purge keeps the last two snapshots with discarded writes, but no unusable one', () => {
+    const discarded = ['discarded.snapshot.9', 'discarded.snapshot.11.gz', 'discarded.snapshot.12'];
+    const names = [...SNAPSHOTS.slice(2), ...discarded, 'snapshot.unusable.13'];
+    expect(listPurged(names)).toEqual(['discarded.snapshot.9', 'snapshot.unusable.13']);
+  });
+
   it('the purge deletes nothing if fewer than three snapshots are complete', () => {
     expect(listPurged([...SNAPSHOTS.slice(2), ...LOGS], ['snapshot.35'])).toEqual([]);
     expect(listPurged(LOGS)).toEqual([]);

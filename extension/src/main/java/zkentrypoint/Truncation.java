@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
+  /** The purge keeps the last files with this prefix (src/storage/data-files.ts). */
+  private static final String DISCARDED_PREFIX = "discarded.";
 
   private enum State { NONE, REQUESTED, RECONNECTED }
 
@@ -104,7 +106,7 @@ final class Truncation {
       long zxid = Util.getZxidFromName(file.getName(), "snapshot");
       boolean isFromLeader = zxid == files.getLastSnapshotInfo().zxid;
       if (zxid <= afterZxid || isFromLeader || ZxidUtils.getCounterFromZxid(zxid) == 0) continue;
-      File target = new File(file.getParentFile(), file.getName().replace("snapshot.", "snapshot.unusable."));
+      File target = new File(file.getParentFile(), DISCARDED_PREFIX + file.getName());
       flushDirectoryOf(file);
       Files.move(file.toPath(), target.toPath(), StandardCopyOption.ATOMIC_MOVE);
       flushDirectoryOf(file);
