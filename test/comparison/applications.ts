@@ -103,7 +103,7 @@ export const APPLICATIONS: readonly Workload[] = [
     },
   },
   {
-    title: 'a client writes and reads ACLs of 10,000 entries, and a multi of 2,000 creates',
+    title: 'a client writes and reads ACLs of 3,000 entries, and a multi of 2,000 creates',
     benchmark: 'Java',
     sample: ['kazoo NIO'],
     async run(scene) {
@@ -113,7 +113,8 @@ export const APPLICATIONS: readonly Workload[] = [
       await client.send('create', '/multi');
       await scene.main(async () => {
         await Promise.all([
-          client.sendAll('create', paths, { count: 10_000 }),
+          // ZooKeeper looks for duplicates in quadratic time, and serves no write meanwhile.
+          client.sendAll('create', paths, { count: 3_000 }),
           client.send('multi', '/multi', { count: 2_000 }),
         ]);
         await Promise.all([client.sendAll('acl', paths), client.send('children', '/multi')]);

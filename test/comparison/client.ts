@@ -17,6 +17,8 @@ export const MODE = { ephemeral: 1, container: 4, ttl: 5 };
 const ERRORS: Readonly<Record<string, string>> = {
   0: 'ok',
   '-4': 'ConnectionLoss',
+  // The C client fails its requests with this code when it gives up on a silent connection.
+  '-7': 'ConnectionLoss',
   '-8': 'BadArguments',
   '-101': 'NoNode',
   '-110': 'NodeExists',
