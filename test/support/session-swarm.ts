@@ -36,15 +36,22 @@ export class PacketConnection {
     // The clients share the machine with the servers, so they save the CPU time of verifying them.
     this.socket = secureContext ? connectTls({ socket, secureContext, rejectUnauthorized: false }) : socket;
     this.closed = new Promise((resolve) => this.socket.on('error', () => {}).once('close', () => resolve()));
-    let rest: Buffer = Buffer.alloc(0);
+    let chunks: Buffer[] = [];
+    let missingBytes = 0;
     this.socket.on('data', (chunk: Buffer) => {
-      rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+      chunks.push(chunk);
+      missingBytes -= chunk.length;
+      // Joining the chunks of a large packet each time would take quadratic time.
+      if (missingBytes > 0) return;
+      let rest = chunks.length === 1 ? chunk : Buffer.concat(chunks);
       while (rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(0)) {
         const end = 4 + rest.readInt32BE(0);
         const packet = rest.subarray(4, end);
         rest = rest.subarray(end);
         this.onPacket(packet);
       }
+      chunks = rest.length === 0 ? [] : [rest];
+      missingBytes = rest.length < 4 ? 0 : 4 + rest.readInt32BE(0) - rest.length;
     });
   }
 
