@@ -69,8 +69,8 @@ it.runIf(process.getuid?.() === 0)('a single server survives four restarts and a
   member.start();
   expect(await startsServing(member), member.readLogTail()).toBe(true);
   for (const restart of [0, 3]) expect(await read(member, `/before-${restart}`)).toBe('kept');
-  expect(member.readLog()).toContain('Purge task is not scheduled');
-  expect(member.readLog()).not.toContain('Purge task started');
+  expect(member.readLog()).toContain('purge by zk-entrypoint every 24 h');
+  expect(member.readLog()).not.toContain('Purge task');
   expect(readFileSync(join(member.directory, 'conf/zoo.cfg'), 'utf8')).toMatch(
     /^# zk-entrypoint purges instead of ZooKeeper: every 24h, .*\nautopurge.purgeInterval=0$/m,
   );
