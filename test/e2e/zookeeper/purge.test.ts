@@ -162,7 +162,9 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('a leade
     await writeSnapshots(member, 3);
     await expect.poll(() => listSnapshots(member).length).toBe(3);
     expect(member.readLog().slice(logOffset)).toMatch(/purged \d+ snapshots? and/);
-    expect(member.readLog().slice(logOffset)).not.toContain('Purge task started');
+    expect(readFileSync(join(member.directory, 'conf/zoo.cfg'), 'utf8')).toMatch(
+      /^autopurge.purgeInterval=0$/m,
+    );
     await restartMemberAndWait(member);
     expect(await read(member, '/data')).toBe('acknowledged');
   });
