@@ -31,8 +31,8 @@ public final class FlowMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
   private static final int STEP_MS = 250;
   private static final int PING_XID = -2;
-  /** How long a client that makes no progress may keep memory for which others wait. */
-  private static final int MAX_STALL_MS = 10_000;
+  /** How long a client with a very long session timeout, or none, may keep memory for which others wait. */
+  private static final int MAX_STALL_MS = 30_000;
   /** A client is named once it has been slowed down for this long, and then at most once in each period. */
   private static final int REPORTED_DELAY_MS = 500;
   private static final int REPORT_PERIOD_MS = 60_000;
@@ -177,12 +177,18 @@ public final class FlowMonitor {
     if (budget.serveWaiting()) return;
     for (Flow flow : listLargestHolders(heldBytes)) {
       if (budget.serveWaiting()) return;
-      if (flow.notes.notReadingMs > MAX_STALL_MS) {
+      if (flow.notes.notReadingMs > getStallLimitMs(flow)) {
         disconnect(flow, "it has read no reply for " + flow.notes.notReadingMs / 1_000 + " s, and others need the memory");
-      } else if (flow.notes.notSendingMs > MAX_STALL_MS && budget == Flow.UPLOADS) {
+      } else if (flow.notes.notSendingMs > getStallLimitMs(flow) && budget == Flow.UPLOADS) {
         disconnect(flow, "it has not sent the rest of a request, and others need the memory");
       }
     }
+  }
+
+  /** On a congested link, a healthy client can stall for many seconds. A Java client itself gives up after this long. */
+  private static int getStallLimitMs(Flow flow) {
+    int timeoutMs = flow.transport.getSessionTimeoutMs();
+    return timeoutMs > 0 ? Math.min(MAX_STALL_MS, timeoutMs / 3 * 2) : MAX_STALL_MS;
   }
 
   /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
