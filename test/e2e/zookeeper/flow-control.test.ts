@@ -142,11 +142,11 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
         await sleep(500);
       }
       const { pingsBefore } = await waiting.send(request.exists('/'));
-      // Its pings are stuck behind this read, and kazoo would leave after two thirds of its session timeout.
-      const reply = await waiting.send(readMany(10));
-      expect(reply.error).toBe(0);
-      expect(reply.pingsBefore).toBeGreaterThan(pingsBefore);
-      expect(readWarnings()).toMatch(/it has read no reply for \d+ s, and others need the memory/);
+      // A read can still find room while the crowd's replies are being written to its sockets.
+      while (!/it has read no reply for \d+ s, and others need the memory/.test(readWarnings()))
+        expect((await waiting.send(readMany(10))).error).toBe(0);
+      // Its pings were stuck behind the read, and kazoo would leave after two thirds of its session timeout.
+      expect((await waiting.send(request.exists('/'))).pingsBefore).toBeGreaterThan(pingsBefore);
     });
     for (const stalled of crowd) stalled.close();
   });
