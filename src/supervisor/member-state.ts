@@ -35,7 +35,7 @@ export class MemberState {
   /** Why a migrated member is not ready. It applies only until the server first serves. */
   firstJoinProblem: string | undefined;
   /** Undefined until the JVM has been started. */
-  jvm: Pick<Jvm, 'pid' | 'requestStepDown'> | undefined;
+  jvm: Pick<Jvm, 'pid' | 'request'> | undefined;
   #observation: Observation;
   #decision: StartupDecision = { isBootstrapping: false, wasMember: false, reconfigAvailability: undefined };
   #isResyncing = false;

@@ -13,8 +13,9 @@ export function mayTurnClientsAway(
   others: readonly (Condition & Pick<MemberSummary, 'votes'>)[],
   readiness: 'ruok' | 'serving',
 ): boolean {
-  const hasAlternative = others.some(isSound);
-  return hasAlternative && (readiness === 'serving' || others.every(({ votes, serves }) => serves || !votes));
+  return (
+    others.some(isSound) && (readiness === 'serving' || others.every(({ votes, serves }) => serves || !votes))
+  );
 }
 
 /** Checks whether the clients of a stalled member have another one to go to. */
@@ -24,7 +25,8 @@ export function hasSoundPeer(peers: readonly Peer[]): boolean {
   );
 }
 
-function isSound({ serves, stops, stall, dataMark, data }: Condition): boolean {
+/** Checks whether a member can take over another's clients. */
+export function isSound({ serves, stops, stall, dataMark, data }: Condition): boolean {
   return (
     serves && !stops && !isLogStalled(stall) && !dataMark && !(data?.result === 'different' && data.isOdd)
   );

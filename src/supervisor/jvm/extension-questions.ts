@@ -7,9 +7,6 @@
 /** The flag that makes the extension ask. */
 export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 
-/** The line on the JVM's stdin that makes a leader give way (StepDown.java). */
-export const STEP_DOWN_REQUEST = 'step-down\n';
-
 const QUESTION_PATTERN =
   /zk-entrypoint question (\d+): (fallback|tie|elected|truncate|snapshot|committed) (\d+)\n/g;
 

@@ -12,7 +12,7 @@ import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/
 import { explainSpawnFailure } from '../diagnosis/spawn-failure.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
-import { answerQuestions, type QuestionHandlers, STEP_DOWN_REQUEST } from './extension-questions.ts';
+import { answerQuestions, type QuestionHandlers } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 
 export interface JvmSpawnOptions {
@@ -87,7 +87,7 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     // follow SIGTERM with SIGKILL, and it must be able to kill the process group after the JVM has exited.
     send: (signal) => sendSignal(pid, signal),
     killGroup: () => sendSignal(-pid, 'SIGKILL'),
-    requestStepDown: () => void nodeChildProcess.stdin?.write(STEP_DOWN_REQUEST),
+    request: (request) => void nodeChildProcess.stdin?.write(`${request}\n`),
   };
 }
 

@@ -35,8 +35,8 @@ export interface Jvm {
   send(signal: 'SIGTERM' | 'SIGQUIT' | 'SIGSTOP' | 'SIGCONT'): void;
   /** Sends SIGKILL to every remaining process in the JVM's process group. */
   killGroup(): void;
-  /** Asks the Java extension to give up the leadership. */
-  requestStepDown?(): void;
+  /** Sends a request to the Java extension (Supervisor.java). Does nothing without the extension. */
+  request?(request: 'step-down' | 'refuse-clients' | 'admit-clients'): void;
 }
 
 /** The side effects of the lifecycle, which tests replace with fakes. None of them throws or rejects. */

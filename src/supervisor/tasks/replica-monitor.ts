@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings/table.ts';
 import type { MemberSummary } from '../../health/ensemble/member-summary.ts';
 import type { DataVerdict } from '../../health/replicas/compare.ts';
-import { mayTurnClientsAway } from '../../health/replicas/readiness.ts';
+import { isSound, mayTurnClientsAway } from '../../health/replicas/readiness.ts';
 import {
   mayBeReplaced,
   readReplica,
@@ -37,6 +37,7 @@ export class ReplicaMonitor {
   #mark: DataMark | undefined;
   #isMarkSaved = true;
   #hasAlternative = false;
+  #refusesClients = false;
   /** Where the data came from, if a snapshot sync may have brought it. The next comparison shows who leads. */
   #source: 'unknown-leader' | 'marked-leader' | undefined;
 
@@ -77,6 +78,7 @@ export class ReplicaMonitor {
       this.#source = 'unknown-leader';
       // A mark on data that has been replaced would condemn every member with the new data.
       if (this.#mark !== undefined) this.#setMark(undefined);
+      this.#refuseClients(false);
     }
     return this.#tracked.sample;
   }
@@ -90,11 +92,16 @@ export class ReplicaMonitor {
     if (mark !== undefined && state.volume.data === 'empty') return saveDataMark(dataDir, undefined);
     this.#mark = mark;
     this.#hasAlternative = readiness === 'serving';
+    // The first comparison follows as soon as the server serves.
+    this.#refuseClients(mark !== undefined && state.member.peers.length > 0);
   }
 
   /** An operator can accept the data by deleting the file. */
   async dropDeletedMark(dataDir: string): Promise<void> {
-    if (this.#mark && this.#isMarkSaved && (await isDataMarkDeleted(dataDir))) this.#mark = undefined;
+    if (this.#mark && this.#isMarkSaved && (await isDataMarkDeleted(dataDir))) {
+      this.#mark = undefined;
+      this.#refuseClients(false);
+    }
   }
 
   async compare(member: MemberContext): Promise<void> {
@@ -109,10 +116,8 @@ export class ReplicaMonitor {
     if (this.#source === 'unknown-leader' && leader !== undefined)
       this.#source = leader.dataMark && 'marked-leader';
     if (verdict?.result === 'same') this.#source = undefined;
-    this.#hasAlternative = mayTurnClientsAway(
-      members.filter((other) => other !== self),
-      settings.readiness,
-    );
+    const others = members.filter((other) => other !== self);
+    this.#hasAlternative = mayTurnClientsAway(others, settings.readiness);
     if (verdict?.result === 'same') this.#isDifferenceLogged = false;
     if (verdict?.result === 'different' && !this.#isDifferenceLogged) {
       this.#isDifferenceLogged = true;
@@ -121,7 +126,16 @@ export class ReplicaMonitor {
         `this member's data differs from ${verdict.isOdd ? "the majority's" : "another member's"} (${verdict.detail}); run \`zk-entrypoint status\` to see what to do`,
       );
     }
-    if (self !== undefined) await this.#updateMark(member, self);
+    if (self !== undefined) this.#updateMark(member, self);
+    this.#refuseClients(this.#mark !== undefined && others.some(isSound));
+    await this.#saveMark(member);
+  }
+
+  /** A failing readiness probe keeps neither connected clients away, nor those that know the member's address. */
+  #refuseClients(refuses: boolean): void {
+    if (refuses || this.#refusesClients)
+      this.#state?.jvm?.request?.(refuses ? 'refuse-clients' : 'admit-clients');
+    this.#refusesClients = refuses;
   }
 
   /** The counters also show a server's own snapshots. Only the extension tells for certain whether the leader sent one. */
@@ -138,10 +152,7 @@ export class ReplicaMonitor {
     this.#isMarkSaved = false;
   }
 
-  async #updateMark(
-    { state, log, signal }: MemberContext,
-    { data, zxid, dataMark }: MemberSummary,
-  ): Promise<void> {
+  #updateMark({ state, log }: MemberContext, { data, zxid, dataMark }: MemberSummary): void {
     // Without `dataMark`, the comparison has not seen the mark, so its result cannot refute it.
     if (this.#mark !== undefined && dataMark !== undefined && data?.result === 'same') {
       log.write('info', "this member's data matches the majority's again");
@@ -152,6 +163,9 @@ export class ReplicaMonitor {
       // A discarded write shows which member is wrong, even if no majority agrees.
       if (isOdd || state.hasDiscardedWrite) this.#setMark({ zxid, basis: data.basis, detail: data.detail });
     }
+  }
+
+  async #saveMark({ state, signal }: MemberContext): Promise<void> {
     // The volume lock may already be released if the supervisor is exiting.
     if (this.#isMarkSaved || signal.aborted) return;
     const mark = this.#mark;

@@ -32,6 +32,6 @@ export class StepDown {
     log.write('warn', `this leader gives way, because ${reason}`);
     this.#nextRequestMs = monotonicMs() + this.#retryMs;
     this.#retryMs *= this.#backOffFactor;
-    state.jvm?.requestStepDown?.();
+    state.jvm?.request?.('step-down');
   }
 }

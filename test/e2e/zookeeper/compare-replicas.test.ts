@@ -16,6 +16,7 @@ import {
   forgetReach,
   openMemberSession,
   read,
+  readOnce,
   stop,
   write,
 } from '../../support/local-ensemble/member-actions.ts';
@@ -36,6 +37,8 @@ import {
 } from '../../support/real-members.ts';
 
 const hasDigests = hasFeature(getTestZooKeeperVersion(), 'digestsInFiles');
+const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
+const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
 
 type Transaction = (session: ClientConnection, index: number) => Promise<unknown>;
 
@@ -66,8 +69,8 @@ async function prepareVolumes(members: readonly LocalMember[], count: number, tr
  * Starts three members whose volumes end at the same zxid, so that ZooKeeper sees no reason to sync them. The first
  * one has other data, and joins last.
  */
-async function startWithOddMember(count: number, oddTransaction: Transaction) {
-  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch() });
+async function startWithOddMember(count: number, oddTransaction: Transaction, env = {}) {
+  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch(env) });
   onTestFinished(() => ensemble.close());
   const [odd, ...others] = ensemble.members;
   await Promise.all([
@@ -162,6 +165,32 @@ describe('the comparison of the replicas', () => {
     expect(await fetchText(third, '/readyz')).toMatch(/^ok/);
   });
 
+  it.runIf(hasExtension)(
+    'sends the clients of a marked member away, unless no correct member serves',
+    async () => {
+      const [odd, ...others] = (await startWithOddMember(130, createZnode('wrong'), DYNAMIC)).members;
+      const readFromOdd = async () => {
+        const result = await readOnce(odd, '/n1');
+        return result.kind === 'done' ? result.value : result.reason;
+      };
+      await expect.poll(readFromOdd).toBe('lost');
+      // Its supervisor can still use it.
+      await runMemberCommand(odd, 'scale', '3');
+      await restartMemberAndWait(odd);
+      expect([await readFromOdd(), await read(others[0], '/n1')]).toEqual(['lost', 'right']);
+
+      // With the second member marked too and the third down, clients have nowhere else to go.
+      await stop(...others);
+      for (const name of ['data/version-2', 'datalog/version-2']) {
+        rmSync(join(others[0].directory, name), { recursive: true });
+        cpSync(join(odd.directory, name), join(others[0].directory, name), { recursive: true });
+      }
+      forgetReach(others[0]);
+      others[0].start();
+      await expect.poll(readFromOdd).toBe('wrong');
+    },
+  );
+
   it.runIf(hasDigests)('finds other values at the next write if there is no digest yet', async () => {
     const [odd, second] = (await startWithOddMember(10, createZnode('wrong'))).members;
     let count = 0;
@@ -178,7 +207,6 @@ describe('the comparison of the replicas', () => {
 });
 
 describe('a leader with wrong data', () => {
-  const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
   const ALWAYS_SENDS_SNAPSHOT = { env: { JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true' } };
   /** Lets it lead again, as it would with a transaction that the others lack. */
   const WINS_TIES = { SERVER_JVMFLAGS: '-Dzkentrypoint.winsTies=true' };
@@ -317,7 +345,7 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))('a member whose da
   it('is not left as the only voter by a scale-down', async () => {
     const ensemble = await startMembers({
       size: 3,
-      launch: createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' }),
+      launch: createEntrypointLaunch(DYNAMIC),
     });
     onTestFinished(() => ensemble.close());
     const [first] = ensemble.members;

@@ -98,7 +98,7 @@ export async function read(member: ClientAddress, path: string): Promise<string>
   return poll(attempt, { timeoutMs: RECONNECT_TIMEOUT_MS, intervalMs: 200, describe });
 }
 
-async function readOnce({ host, port }: ClientAddress, path: string): Promise<ClientResult<string>> {
+export async function readOnce({ host, port }: ClientAddress, path: string): Promise<ClientResult<string>> {
   const session = await connectToMember({ host, port, timeoutMs: REQUEST_TIMEOUT_MS });
   if (session.kind === 'failed') return session;
   const syncResult = await session.sync(path);

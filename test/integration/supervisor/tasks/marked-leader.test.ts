@@ -181,11 +181,11 @@ describe('a marked leader', () => {
     const election = { isLeading: true };
     const check = createMarkedLeaderCheck(context, election, monitor);
     const givesWayAfter = async (seconds: number) => {
-      const requestStepDown = vi.fn();
-      context.state.jvm = { pid: 1, requestStepDown };
+      const request = vi.fn();
+      context.state.jvm = { pid: 1, request };
       vi.advanceTimersByTime(seconds * 1_000);
       await check();
-      return requestStepDown.mock.calls.length > 0;
+      return request.mock.calls.flat().includes('step-down');
     };
     return { world, markPath, monitor, election, givesWayAfter };
   }

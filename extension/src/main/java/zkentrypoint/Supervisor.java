@@ -8,6 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.flow.WrongData;
 
 /**
  * Asks the supervisor before a sync can discard data (src/supervisor/jvm/extension-questions.ts). Questions go to
@@ -33,7 +34,7 @@ final class Supervisor {
 
   private Supervisor() {}
 
-  /** Starts to read the supervisor's answers, and its requests to give up the leadership. */
+  /** Starts to read the supervisor's answers, and its requests. */
   static void listen(StepDown stepDown) {
     if (!IS_LISTENING) return;
     Runtime.getRuntime().addShutdownHook(new Thread(Supervisor::reportCommitted));
@@ -44,6 +45,8 @@ final class Supervisor {
   private static void handleInput(String line, StepDown stepDown) {
     if (line.equals("step-down")) {
       stepDown.start();
+    } else if (line.equals("refuse-clients") || line.equals("admit-clients")) {
+      WrongData.setRefusesClients(line.equals("refuse-clients"));
     } else {
       ANSWERS.add(line);
     }

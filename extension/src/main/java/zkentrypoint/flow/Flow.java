@@ -84,6 +84,10 @@ public final class Flow {
       }
       if (!input.fill(next)) return false;
       if (transport.isThrottled()) return true;
+      if (WrongData.refuses(next, transport.getConnection())) {
+        abort();
+        return false;
+      }
       if (nextCost == null) nextCost = RequestCost.of(next, transport);
       if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
       submitNext();
@@ -148,6 +152,12 @@ public final class Flow {
   public void close() {
     isClosed = true;
     ledger.close();
+  }
+
+  /** Closes the connection without sending the remaining replies. */
+  void abort() {
+    close();
+    transport.abort();
   }
 
   public boolean isClosed() {

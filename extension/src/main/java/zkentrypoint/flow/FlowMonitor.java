@@ -131,7 +131,7 @@ public final class FlowMonitor {
     }
     checkDelay(flow);
     // Netty closes the connection of an ended session only after its replies, for which it would wait forever.
-    if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) abort(flow);
+    if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) flow.abort();
   }
 
   private static void touch(Transport transport) {
@@ -225,11 +225,6 @@ public final class FlowMonitor {
 
   private static void disconnect(Flow flow, String reason) {
     FlowLog.recordDisconnect(flow, reason);
-    abort(flow);
-  }
-
-  private static void abort(Flow flow) {
-    flow.close();
-    flow.transport.abort();
+    flow.abort();
   }
 }
