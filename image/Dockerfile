@@ -33,7 +33,7 @@ RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-page
  && cp /usr/lib/jvm/java-${JAVA}-openjdk-*/release /opt/java/release.full \
  && dpkg-query --status openjdk-${JAVA}-jre-headless >/java.status \
  && /opt/java/bin/java -XX:SharedArchiveFile=/opt/java/lib/server/classes.jsa -Xshare:dump >/dev/null
-# A temporary certificate for the build-time ZooKeeper run in image/archive.sh. It is not part of the final image.
+# A temporary certificate for the ensemble of scripts/train-cache. It is not part of the final image.
 COPY image/certificates.sh /tmp/certificates.sh
 RUN bash /tmp/certificates.sh /certificates
 
@@ -65,7 +65,8 @@ COPY bin /usr/local/lib/zk-entrypoint/bin
 COPY --from=stage /dist/*.cjs /usr/local/lib/zk-entrypoint/dist/
 COPY image/bin /opt/zookeeper/bin.drop-in
 COPY image/libexec /opt/zookeeper/libexec.drop-in
-COPY image/finish.sh image/archive.sh /tmp/
+COPY image/finish.sh /tmp/
+COPY scripts/train-cache /tmp/train-cache
 COPY --from=java /certificates /tmp/certificates
 COPY scripts/generate/sbom.ts package-lock.json /tmp/sbom/
 COPY --from=java /java.status /tmp/sbom/

@@ -1,9 +1,11 @@
 #!/bin/bash
-# Creates a self-signed localhost certificate in DIRECTORY, for the build-time ZooKeeper run in archive.sh.
+# Creates a CA and a certificate for loopback in DIRECTORY, for the ensemble of scripts/train-cache.
 # Usage: certificates.sh DIRECTORY
 set -euo pipefail
 mkdir -p "$1"
+cd "$1"
 # A later build may reuse the cached layer, and zk-entrypoint does not start with an expired certificate.
-openssl req -x509 -newkey rsa:2048 -nodes -keyout "$1/tls.key" -out "$1/tls.crt" -subj /CN=localhost -days 3650 \
-  -addext 'subjectAltName=DNS:localhost,IP:127.0.0.1' 2>/dev/null
-cp "$1/tls.crt" "$1/ca.crt"
+create() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 "$@" 2>/dev/null; }
+create -keyout ca.key -out ca.crt -subj /CN=ca
+create -keyout tls.key -out tls.crt -subj /CN=localhost -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE \
+  -addext 'subjectAltName=DNS:localhost,IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3'

@@ -63,12 +63,9 @@ mkdir -p /var/lib/zookeeper/data /var/lib/zookeeper/log /var/log/zookeeper
 rm -rf "$home/conf"
 mkdir -p "$home/conf"
 
-# Create the class data sharing (CDS) archives for servers with and without TLS. These runs also fill the compile
-# cache of zk-entrypoint. Create the TLS archive first. Otherwise the TLS run would load the existing archive for
-# servers without TLS.
-export ZK_REPLICAS=1 POD_NAME=zk-0 ZK_HEAP_SIZE=128m ZK_USER=root ZK_TERMINATION_LOG=/tmp/termination
-bash /tmp/archive.sh "$home/lib/zookeeper-netty.jsa" /tmp/certificates
-bash /tmp/archive.sh "$home/lib/zookeeper.jsa" -
+# This run also fills the compile cache of zk-entrypoint.
+node /tmp/train-cache/main.ts zk-entrypoint /tmp/certificates
+chmod a+r "$home/lib/zookeeper.aot"
 chmod a+r "$program"/dist/*.compiled
 
 # Write the software bill of materials (SBOM) for vulnerability scanners, in CycloneDX format (https://cyclonedx.org).

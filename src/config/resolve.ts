@@ -20,9 +20,9 @@ import type { SettingSources } from './settings/read-setting.ts';
 import type { SettingDefinition } from './settings/setting.ts';
 import { settingEntries } from './settings/table.ts';
 import {
-  chooseClassArchive,
   chooseDistribution,
   collectSettingSources,
+  findAotCache,
   type ResolveOptions,
   type WaitForVolumes,
 } from './sources.ts';
@@ -159,7 +159,7 @@ export async function resolveConfig(
     requestsHugePages: shouldRequestHugePages(machine, heapBytes, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
-    classArchive: chooseClassArchive(machine, distribution, { settings, java: jvm.java }),
+    aotCache: findAotCache(machine, distribution, { flags, java: jvm.java }),
   };
   const zooCfgEntries = buildZooCfgEntries(renderInput);
 

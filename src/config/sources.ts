@@ -27,8 +27,7 @@ import {
   type SettingSources,
   type TranslatedSettingValues,
 } from './settings/read-setting.ts';
-import { type Settings, settingDefinitions } from './settings/table.ts';
-import { usesNetty } from './settings/tls.ts';
+import { settingDefinitions } from './settings/table.ts';
 
 /**
  * Which ZooKeeper version the configuration is rendered for:
@@ -185,30 +184,22 @@ export function chooseDistribution(
   return { distribution: assumeVersion(DEFAULT_VERSION), findings: [assumedVersionFinding] };
 }
 
-/** The class data sharing (CDS) archive, which shortens JVM startup, for a server that does not use Netty. */
-const DEFAULT_CDS_ARCHIVE = 'zookeeper.jsa';
-/**
- * The class data sharing (CDS) archive that also includes Netty's classes. With TLS, which needs Netty, this archive
- * shortens startup by a third. Without TLS it would lengthen startup by a tenth, so there are two archives.
- */
-const NETTY_CDS_ARCHIVE = 'zookeeper-netty.jsa';
+/** The first Java version whose ahead-of-time cache has method profiles (JEP 515). */
+const MIN_JAVA_VERSION_FOR_CACHE = 25;
+/** Matches the flags that Java refuses beside -XX:AOTCache, and those that load a file, which may have one. */
+const CLASS_SHARING_FLAG_PATTERN =
+  /^(@|-Xshare:|-XX:[+-]?(AOT|Shared(Archive|ClassList)File|DumpLoadedClassList|ArchiveClassesAtExit|RecordDynamicDumpInfo|AutoCreateSharedArchive|(Flags|VMOptionsFile)=))/;
 
 /**
- * The first Java version that reads dynamic class data sharing (CDS) archives (JEP 350). Java 8 rejects
- * -XX:SharedArchiveFile.
+ * Returns the path of the ahead-of-time cache (scripts/train-cache), which shortens the JVM's startup and warm-up. Java
+ * starts without it if it does not fit the JVM, the class path or the other flags.
  */
-const MIN_JAVA_VERSION_FOR_CDS = 13;
-
-/**
- * Returns the path of the class data sharing (CDS) archive, which shortens JVM startup, or undefined if there is none
- * to use. If the archive was built for another JVM, Java logs a warning and starts without the archive.
- */
-export function chooseClassArchive(
+export function findAotCache(
   machine: Machine,
   distribution: Distribution | undefined,
-  { settings, java = 0 }: { readonly settings: Settings; readonly java: number | undefined },
+  { flags, java = 0 }: { readonly flags: readonly string[]; readonly java: number | undefined },
 ): string | undefined {
-  if (distribution === undefined || distribution.assumed || java < MIN_JAVA_VERSION_FOR_CDS) return undefined;
-  const archiveNames = usesNetty(settings) ? [NETTY_CDS_ARCHIVE, DEFAULT_CDS_ARCHIVE] : [DEFAULT_CDS_ARCHIVE];
-  return machine.findFile(archiveNames.map((name) => `${distribution.home}/lib/${name}`));
+  if (distribution?.assumed !== false || java < MIN_JAVA_VERSION_FOR_CACHE) return undefined;
+  if (flags.some((flag) => CLASS_SHARING_FLAG_PATTERN.test(flag))) return undefined;
+  return machine.findFile([`${distribution.home}/lib/zookeeper.aot`]);
 }

@@ -1,10 +1,10 @@
 /**
  * Matches lines of JVM output that do not say why the JVM failed. These are generic follow-up errors, warnings,
- * messages about an unusable class data sharing (CDS) archive, and "Picked up" notices about flags from the
+ * messages about an unusable class archive or ahead-of-time cache, and "Picked up" notices about flags from the
  * environment.
  */
 const IRRELEVANT_LINE_PATTERN =
-  /^(?:\s|.* VM warning: |WARNING|\[(?!.*\]\[error *\]\[(?!cds))|NOTE:|Picked up |Listening for |Error: Could not create the Java Virtual Machine|Error: A JNI error has occurred|Error: dl failure|Error: A fatal exception has occurred|Error occurred during initialization of (?:VM|boot layer)|jdk\.internal\.agent\.|\*\*\*|FATAL ERROR in native method|# There is insufficient memory|# A fatal error|#?$)/;
+  /^(?:\s|.* VM warning: |WARNING|\[(?!.*\]\[error *\]\[(?!aot|cds))|NOTE:|Picked up |Listening for |Error: Could not create the Java Virtual Machine|Error: A JNI error has occurred|Error: dl failure|Error: A fatal exception has occurred|Error occurred during initialization of (?:VM|boot layer)|jdk\.internal\.agent\.|\*\*\*|FATAL ERROR in native method|# There is insufficient memory|# A fatal error|#?$)/;
 
 /**
  * Matches the first line of the error for a class that Java cannot load. The actual reason follows on the next,

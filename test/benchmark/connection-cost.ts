@@ -11,7 +11,7 @@ const CONCURRENCY = 10;
 /** The unit of /proc/PID/stat, which unlike the figures of each thread includes the threads that have ended. */
 const CLOCK_TICK_MS = 10;
 
-export type ConnectionCost = Record<'firstBatchMs' | 'thirdBatchMs', number>;
+export type ConnectionCost = Record<'firstBatchMs' | 'secondBatchMs' | 'thirdBatchMs', number>;
 
 type Server = Awaited<ReturnType<typeof startServer>>;
 
@@ -19,8 +19,8 @@ export async function measureConnectionCost(contender: Contender): Promise<Conne
   const server = await startServer(contender);
   try {
     const firstBatchMs = await measureBatch(server);
-    await measureBatch(server);
-    return { firstBatchMs, thirdBatchMs: await measureBatch(server) };
+    const secondBatchMs = await measureBatch(server);
+    return { firstBatchMs, secondBatchMs, thirdBatchMs: await measureBatch(server) };
   } finally {
     await server.close();
   }

@@ -33,6 +33,7 @@ export async function compareConnectionCosts(
   });
   return [
     compare(`the first ${BATCH_SIZE} after a start`, 'firstBatchMs'),
+    compare(`the second ${BATCH_SIZE}`, 'secondBatchMs'),
     compare(`the third ${BATCH_SIZE}`, 'thirdBatchMs'),
   ];
 }

@@ -43,10 +43,8 @@ export function buildJavaCommand(
     args: [
       `-Dzookeeper.log.dir=${settings.logDir}`,
       buildLoggingFlag(input, paths.logging),
-      // Java logs errors if it cannot use all of the archive, as with JMX or an agent, although it then starts normally.
-      ...(input.classArchive === undefined
-        ? []
-        : [`-XX:SharedArchiveFile=${input.classArchive}`, '-Xlog:cds*=off']),
+      // Java logs errors if it cannot use the cache, as with JMX or an agent, although it then starts normally.
+      ...(input.aotCache === undefined ? [] : [`-XX:AOTCache=${input.aotCache}`, '-Xlog:aot*=off,cds*=off']),
       ...buildDefaultJvmFlags(settings),
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
@@ -56,7 +54,6 @@ export function buildJavaCommand(
       ...(input.flags?.some(isRemovedJvmFlag) ? ['-XX:+IgnoreUnrecognizedVMOptions'] : []),
       ...buildExtensionFlags(input),
       '-cp',
-      // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
       [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),
       `-Xmx${heap}`,
       `-Xms${heap}`,

@@ -86,7 +86,7 @@ function isNonSecretProperty(name: string): boolean {
 const NON_SECRET_FLAG_PATTERNS = [
   /^-XX:[+-]\w+$/,
   /^-XX:\w+=\d+(\.\d+)?[kmgt%]?$/i,
-  /^-XX:(HeapDumpPath|ErrorFile|SharedArchiveFile|LogFile)=\/[\w./%-]*$/,
+  /^-XX:(HeapDumpPath|ErrorFile|AOTCache|SharedArchiveFile|LogFile)=\/[\w./%-]*$/,
   /^-X(mx|ms|mn|ss)\d+[kmgt]?$/i,
   /^-X(int|comp|batch|rs|mixed|debug|future|noclassgc|share:\w+|check:jni|verify:\w+|log:[\w*,+=:%./-]+)$/,
   /^-(server|client|d64|d32|ea|da|esa|dsa|verbose|showversion|version|cp|classpath|verbose:(gc|class|jni))$/,

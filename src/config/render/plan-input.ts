@@ -32,8 +32,8 @@ export interface PlanInput {
   readonly snapshotBytes?: number | undefined;
   /** The path of the `java` executable. */
   readonly java: string;
-  /** The path of the class data sharing (CDS) archive, which shortens JVM startup, if there is one. */
-  readonly classArchive?: string | undefined;
+  /** The path of Java's ahead-of-time cache, if there is one. */
+  readonly aotCache?: string | undefined;
   readonly extension?: ExtensionChoice | undefined;
   /** The extension's jar, for a standalone server that uses it only for its client connections. */
   readonly standaloneExtensionJar?: string | undefined;

@@ -205,7 +205,7 @@ describe.runIf(isSupported)('an extension that cannot be used', () => {
     ],
   ])('if the jar %s, the server runs without it and a note says why', async (_case, reason, damage) => {
     const home = join(createTempDirectory(), 'zookeeper');
-    cpSync(getTestZooKeeperHome(), home, { recursive: true, filter: (path) => !path.endsWith('.jsa') });
+    cpSync(getTestZooKeeperHome(), home, { recursive: true, filter: (path) => !path.endsWith('.aot') });
     damage(home);
     const member = await startSoleLeader({ ZK_HOME: home });
     expect(await fetchMemberFindingCodes(member)).toContain('ZK-DISTRIBUTION-012');

@@ -93,7 +93,7 @@ function listBrokenInstallations(): Record<string, string>[] {
   cpSync(getTestZooKeeperHome(), home, {
     recursive: true,
     dereference: true,
-    filter: (path) => !path.endsWith('.jsa'),
+    filter: (path) => !path.endsWith('.aot'),
   });
   const script = `mkdir zkentrypoint; echo invalid >zkentrypoint/TrackedDatabase.class
     '${getTestJavaHome()}/bin/java' -m jdk.jartool/sun.tools.jar.Main uf ${EXTENSION_JAR} zkentrypoint

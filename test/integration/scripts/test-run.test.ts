@@ -23,7 +23,7 @@ const PASSING_STUBS = {
   'scripts/fetch-java': 'echo /java',
   'scripts/fetch-zookeeper': 'echo /zookeeper',
   'scripts/fetch-tool': 'echo "/tools/$1"',
-  'scripts/archived-zookeeper': 'echo /zookeeper',
+  'scripts/trained-zookeeper': 'echo /zookeeper',
   'scripts/build-extension': '',
   'scripts/container-engine': 'echo podman',
   'scripts/build-image': 'echo zk-entrypoint:3.9',

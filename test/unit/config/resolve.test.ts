@@ -119,28 +119,23 @@ it.each<['client' | 'quorum', string]>([
   },
 );
 
-const NETTY = 'ZK_EXTRA_CONFIG=serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory';
-
 it.each([
-  ['', 'zookeeper.jsa zookeeper-netty.jsa', 'zookeeper.jsa'],
-  ['', 'zookeeper-netty.jsa', undefined],
-  [NETTY, 'zookeeper.jsa zookeeper-netty.jsa', 'zookeeper-netty.jsa'],
-  [NETTY, 'zookeeper.jsa', 'zookeeper.jsa'],
-  ['', '', undefined],
-])(
-  'the JVM gets the Netty variant of the class data sharing (CDS) archive only if the server uses Netty (variables "%s", installed archives "%s", expected archive %s)',
-  async (variables, present, expected) => {
-    const machine = {
-      ...createFakeMachine({ release: '3.9.6', variables: parseVariables(`ZK_REPLICAS=3 ${variables}`) }),
-      readJavaRelease: () => 'JAVA_VERSION="17.0.1"',
-      findFile: (paths: readonly string[]) =>
-        paths.find((path) => present.split(' ').includes(path.split('/').at(-1) ?? '')),
-    };
-    const { config } = await resolveConfig(machine, { versionAssumption: { kind: 'nothing' } });
-    const flag = config?.plan.java.args.find((argument) => argument.startsWith('-XX:SharedArchiveFile='));
-    expect(flag?.split('/').at(-1)).toBe(expected);
-  },
-);
+  ['', 25, true],
+  ['JVMFLAGS=-XX:+UseSerialGC', 25, true],
+  ['', 21, false],
+  ['JVMFLAGS=-Xshare:off', 25, false],
+  ['SERVER_JVMFLAGS=-XX:SharedArchiveFile=/own.jsa', 25, false],
+  ['JAVA_TOOL_OPTIONS=-Xshare:auto', 25, false],
+  ['JVMFLAGS=-XX:AOTCacheOutput=/own.aot', 25, false],
+])('with "%s" and Java %i, the JVM gets the ahead-of-time cache: %s', async (variables, java, expected) => {
+  const machine = {
+    ...createFakeMachine({ release: '3.9.6', variables: parseVariables(`ZK_REPLICAS=3 ${variables}`) }),
+    readJavaRelease: () => `JAVA_VERSION="${java}.0.1"`,
+    findFile: (paths: readonly string[]) => paths.find((path) => path.endsWith('/lib/zookeeper.aot')),
+  };
+  const { config } = await resolveConfig(machine, { versionAssumption: { kind: 'nothing' } });
+  expect(config?.plan.java.args.some((argument) => argument.startsWith('-XX:AOTCache='))).toBe(expected);
+});
 
 // A manifest may have variables with short names such as IP, TLS or JVM. A warning must not be suppressed
 // just because its text contains the same word.
