@@ -3,10 +3,10 @@ import { listPodsForRemoval, listVoters, type Membership } from '../operations/c
 import { isOutdated } from '../operations/cluster/outdated-pods.ts';
 import { getName, listPodNames, type Pod, type StatefulSet } from '../operations/cluster/resources.ts';
 import { formatCommand } from '../operations/session.ts';
+import { describeSkippedStage } from '../operations/upgrade-status/ca-steps.ts';
 import { formatResumeCommand } from '../operations/upgrade-status/pause.ts';
 import { getObserverSetName, type Release } from '../operations/upgrade-status/release.ts';
 import { countQuorum } from '../quorum/count-quorum.ts';
-import { describeSkippedStage } from './ca-steps.ts';
 
 /** An election can keep the members from confirming the membership for a moment. */
 const MAX_CONFIRMATIONS = 10;
@@ -25,6 +25,8 @@ export interface RollOutInput extends Observation {
   readonly mayWaitForPods: boolean;
   /** Leaves a member alone that has left the ensemble but still has its pod, because `kubectl zk scale` may be at work. */
   readonly keepsRemovedMembers: boolean;
+  /** The steps of the private CAs that were last rolled out, if they are known. */
+  readonly acceptedCaSteps?: string | undefined;
   /** For the commands in messages. */
   readonly targetFlags: string;
 }
@@ -125,7 +127,7 @@ function confirmRollOut(
 /** Returns what only the operator can resolve. */
 function findObstacle(input: RollOutInput): string | undefined {
   const { release, membership } = input;
-  const skippedStage = describeSkippedStage(release);
+  const skippedStage = describeSkippedStage(release, input.acceptedCaSteps);
   if (skippedStage !== undefined) return skippedStage;
   const [held] = listPods(input, ({ isOnHold }) => isOnHold);
   if (held !== undefined && (!membership?.hasQuorum || findOutdatedPod(release) !== undefined))

@@ -26,6 +26,7 @@ interface RollOutOptions {
   readonly timeoutMs: number;
   /** See `RollOutInput`. */
   readonly keepsRemovedMembers?: boolean;
+  readonly acceptedCaSteps?: string | undefined;
   /** Ends the rollout before its next change. The rollout then throws the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called after each outdated pod has been deleted. */
@@ -50,7 +51,7 @@ export async function rollOut(session: Session, name: string, options: RollOutOp
 }
 
 async function runLoop(session: Session, name: string, options: RollOutOptions): Promise<void> {
-  const { timeoutMs, keepsRemovedMembers = false, signal } = options;
+  const { timeoutMs, keepsRemovedMembers = false, acceptedCaSteps, signal } = options;
   const startMs = session.now();
   const findStuckPod = createStuckPodDetector(session, name);
   const history: RollOutStep[] = [];
@@ -61,6 +62,7 @@ async function runLoop(session: Session, name: string, options: RollOutOptions):
       history,
       mayWaitForPods: session.now() - startMs < timeoutMs,
       keepsRemovedMembers,
+      acceptedCaSteps,
       targetFlags: session.targetFlags,
     });
     signal?.throwIfAborted();

@@ -42,7 +42,7 @@ export async function runController(session: Session, options: ControllerOptions
   };
   // If this fails, the next round writes the record again.
   const saveRecord = async (next: RollOutRecord) => {
-    record = { ...next, canPause: true };
+    record = { hasServed: record?.hasServed, caSteps: record?.caSteps, ...next, canPause: true };
     await options.writeRecord(record).catch((error) => {
       ignoreFailure(error);
       printError(error.message);
@@ -65,6 +65,7 @@ export async function runController(session: Session, options: ControllerOptions
         rollOut(session, name, {
           timeoutMs,
           keepsRemovedMembers: true,
+          acceptedCaSteps: record?.caSteps,
           signal,
           onDeleted: markRunning,
           backOff: (signal) => backoff.wait(signal),
@@ -85,7 +86,7 @@ export async function runController(session: Session, options: ControllerOptions
 
   /** Returns the version of the StatefulSets if they need a rollout. Otherwise it marks this pod as Ready when that is due. */
   const findPendingVersion = async (): Promise<string | undefined> => {
-    const { version, checksums } = await readDeclaration(session, name);
+    const { version, checksums, caSteps, hasReplicas } = await readDeclaration(session, name);
     const stored = await readRecord(session, name);
     record ??= stored;
     // A deployment tool that replaces the ConfigMap empties it.
@@ -93,6 +94,8 @@ export async function runController(session: Session, options: ControllerOptions
     // Argo CD may leave this Deployment in place after managed upgrades were turned off.
     if (!checksums.voters) return undefined;
     if (record?.version !== version || record.state !== 'complete') return version;
+    const achieved = { ...record, hasServed: record.hasServed || hasReplicas, caSteps };
+    if (!isSameRecord(achieved, record)) await saveRecord(achieved);
     // Helm applies this Deployment before the StatefulSets.
     const isDeployed = checksums.voters === checksum && (!hasObservers || checksums.observers === checksum);
     if (isDeployed && !isReady) options.markReady();

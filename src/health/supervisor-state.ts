@@ -154,8 +154,9 @@ export interface WaitingStatus {
    * - `repair`: the member waits until it is safe to move its corrupt data aside.
    * - `lock`: the member waits for the lock on its data volume.
    * - `diverged`: the member was restored, but the others serve the data from before that restore.
+   * - `lost`: the ensemble has lost the volumes of all voters.
    */
-  readonly kind?: 'held' | 'repair' | 'lock' | 'diverged';
+  readonly kind?: 'held' | 'repair' | 'lock' | 'diverged' | 'lost';
   /**
    * Whether the volume has data. The field is set only for a member in maintenance mode (the `hold` command), because
    * such a member reports nothing else about its volume.

@@ -16,13 +16,13 @@ import {
 import { type Ensemble, findEnsemble } from '../../operations/cluster/select-ensemble.ts';
 import { assertQuorumRemains, isStaticMembership } from '../../operations/scale.ts';
 import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../operations/session.ts';
+import { describeUnsafeRollback } from '../../operations/upgrade-status/ca-steps.ts';
 import {
   getObserverSetName,
   loadRelease,
   QUERY_TIMEOUT_MS,
 } from '../../operations/upgrade-status/release.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { describeUnsafeRollback } from '../ca-steps.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 
 /** The Jobs have a deadline of 270 s, and a query of silent members can take a third of that. */

@@ -43,11 +43,13 @@ export async function waitForController(session: Session, name: string): Promise
   // The user may have removed the cause of an earlier failure, so only a further one counts.
   const earlier = await retryPassingErrors(session, name, () => readRecord(session, name));
   await waitFor(session, name, async () => {
-    const { version, checksums } = await readDeclaration(session, name);
+    const { version, checksums, caSteps } = await readDeclaration(session, name);
     if (!checksums.voters || checksums.voters !== applied.voters)
       return { kind: 'failed', lines: [`a later upgrade or a rollback has changed the StatefulSet ${name}`] };
     const record = await readRecord(session, name);
-    if (record?.version === version && record.state === 'complete') return 'done';
+    // The next stage of a CA would count as a jump until this one is recorded.
+    if (record?.version === version && record.state === 'complete' && (record.caSteps ?? '') === caSteps)
+      return 'done';
     if (record?.version === version && record.state === 'failed' && !isSameRecord(record, earlier))
       return {
         kind: 'failed',

@@ -48,6 +48,7 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
     diagnoseTwoHistories(status) ??
     diagnoseFullVolumes(status) ??
     diagnoseSingleServerData(status) ??
+    diagnoseAllVolumesLost(status, context) ??
     diagnoseLostVolumes(status, platform) ??
     diagnoseMissingReplicas(status, context.pods) ??
     (transition === undefined ? diagnoseCorruptMajority(status, context) : undefined) ??
@@ -57,13 +58,7 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
     const next = fault?.next ?? transition.next;
     return { cause: [transition.cause, fault?.cause].filter(Boolean).join(' '), ...(next && { next }) };
   }
-  return (
-    fault ??
-    (context.isBackupScheduled && platform === 'kubernetes'
-      ? diagnoseEmptyStart(status, nowMs)
-      : undefined) ??
-    {}
-  );
+  return fault ?? diagnoseEmptyStart(status, context, nowMs) ?? {};
 }
 
 const hasData = ({ details, waiting }: MemberSummary) => details?.volume === 'data' || waiting?.hasData;
@@ -107,6 +102,22 @@ function diagnoseSingleServerData({ members }: EnsembleStatus): Diagnosis | unde
       text: `start ${missing.map(({ name }) => name).join(', ')}, or keep a single server with ZK_REPLICAS=1 (replicaCount: 1 in the chart)`,
       commands: [],
     },
+  };
+}
+
+/** What the members report has the command that starts them empty. */
+function diagnoseAllVolumesLost({ members }: EnsembleStatus, context: StatusContext): Diagnosis | undefined {
+  if (!members.some(({ waiting }) => waiting?.kind === 'lost')) return undefined;
+  return {
+    cause: 'The ensemble has lost all its volumes, and waits instead of starting empty.',
+    next: suggestRestore('', context),
+  };
+}
+
+function suggestRestore(condition: string, { isBackupScheduled }: StatusContext): NextStep {
+  return {
+    text: `${condition}first look for retained volumes (docs/recovery.md#reuse-retained-volumes), and otherwise run`,
+    commands: [`kubectl zk restore ${isBackupScheduled ? '--from latest' : 'FILE'} --dry-run`],
   };
 }
 
@@ -210,16 +221,23 @@ function diagnoseMember({ members }: EnsembleStatus, pods: PodStates = new Map()
   );
 }
 
-/** After the loss of all volumes, the members form a healthy ensemble that no member can tell from a new one. */
-function diagnoseEmptyStart({ members }: EnsembleStatus, nowMs: number): Diagnosis | undefined {
+/** Unless the controller has seen the ensemble serve, no member can tell the loss of all volumes from a first start. */
+function diagnoseEmptyStart(
+  { members }: EnsembleStatus,
+  context: StatusContext,
+  nowMs: number,
+): Diagnosis | undefined {
   const history = members.find(({ serves, details }) => serves && details?.history)?.details?.history;
   if (history?.origin !== 'empty' || nowMs - Date.parse(history.since) > EMPTY_START_NOTICE_MS)
     return undefined;
+  const { platform = 'kubernetes', isBackupScheduled } = context;
+  // A restore would not help a member that has a problem of its own.
+  const mayRestore =
+    platform === 'kubernetes' && isBackupScheduled && members.every(({ problems }) => problems.length === 0);
   return {
-    cause: `The ensemble started without data at ${history.since}.`,
-    next: {
-      text: 'none for a new ensemble; if it has lost its volumes, first look for retained ones (docs/recovery.md#reuse-retained-volumes), and otherwise run',
-      commands: ['kubectl zk restore --from latest --dry-run'],
-    },
+    cause: `The ensemble is new: it started without data at ${history.since}.`,
+    ...(mayRestore && {
+      next: suggestRestore('none if you expect that; if it has lost its volumes, ', context),
+    }),
   };
 }

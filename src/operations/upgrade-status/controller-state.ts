@@ -3,6 +3,7 @@ import { escapeControlChars } from '../../util/escape.ts';
 import { isControllerPod } from '../cluster/outdated-pods.ts';
 import { findCondition, getName, isTerminating, type Pod, type StatefulSet } from '../cluster/resources.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
+import { describeSkippedStage, describeStages } from './ca-steps.ts';
 import { formatResumeCommand, PAUSE_ANNOTATION } from './pause.ts';
 import { describeDeclaration, getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
 import { readRecord } from './roll-out-record.ts';
@@ -70,6 +71,21 @@ async function describePause(
     'The rollout is paused, so no outdated pod is replaced. To resume it, run:',
     ...pausedSets.map((set) => `  ${formatResumeCommand(session, set)}`),
   ];
+}
+
+/** Returns the lines for `status` about the private CAs. After a rollback, there may be no controller that reports a skipped stage. */
+export async function describeAuthorities(
+  session: Session,
+  ensemble: { readonly statefulSet: string; readonly pods: readonly Pod[] },
+  statefulSets: readonly StatefulSet[],
+): Promise<string[]> {
+  const name = ensemble.statefulSet.replace(/-observer$/, '');
+  const voters = statefulSets.find((set) => getName(set) === name);
+  if (voters === undefined || describeDeclaration(name, statefulSets).caSteps === '') return [];
+  const record = await readRecord(session, name).catch(ignoreFailure);
+  const skipped = describeSkippedStage({ voters, ensemble }, record?.caSteps);
+  if (skipped === undefined) return describeStages(voters);
+  return record?.state === 'failed' && record.cause.includes(skipped) ? [] : [skipped];
 }
 
 /** Returns the lines for `status`, which are none unless the controller is paused or has a problem. `pods` are those of the whole namespace. */

@@ -1,6 +1,7 @@
 import { getName, type StatefulSet } from '../cluster/resources.ts';
 import { type Ensemble, findEnsemble } from '../cluster/select-ensemble.ts';
 import type { Session } from '../session.ts';
+import { formatDeclaredSteps } from './ca-steps.ts';
 import { isPaused } from './pause.ts';
 
 export const QUERY_TIMEOUT_MS = 30_000;
@@ -31,6 +32,9 @@ export interface Declaration {
   readonly checksums: { readonly voters: string | undefined; readonly observers: string | undefined };
   /** The StatefulSets that have the pause annotation. Either one pauses the rollout of both. */
   readonly pausedSets: readonly string[];
+  /** The steps of the private CAs. Some of them change no spec, and so not the version. */
+  readonly caSteps: string;
+  readonly hasReplicas: boolean;
 }
 
 export function describeDeclaration(name: string, statefulSets: readonly StatefulSet[]): Declaration {
@@ -45,6 +49,8 @@ export function describeDeclaration(name: string, statefulSets: readonly Statefu
     version: sets.map(({ metadata }) => `${metadata.uid}/${metadata.generation}`).join(' '),
     checksums: { voters, observers },
     pausedSets: sets.filter(isPaused).map(getName),
+    caSteps: candidates[0] ? formatDeclaredSteps(candidates[0]) : '',
+    hasReplicas: Boolean(candidates[0]?.spec.replicas),
   };
 }
 

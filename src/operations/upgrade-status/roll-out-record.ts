@@ -11,6 +11,10 @@ const COMMON_FIELDS = {
   version: v.string(),
   /** Missing if an earlier controller, which ignores the pause annotation, has written the record. */
   canPause: v.optional(v.boolean()),
+  /** True once a rollout has ended with a quorum. */
+  hasServed: v.optional(v.boolean()),
+  /** The `caSteps` of the last `Declaration` that was rolled out. */
+  caSteps: v.optional(v.string()),
 };
 
 const RecordSchema = v.variant('state', [
@@ -32,7 +36,9 @@ export function isSameRecord(record: RollOutRecord, other: RollOutRecord | undef
   return JSON.stringify(record, keys) === JSON.stringify(other, keys);
 }
 
-/** Returns the merge patch that stores a record in the ConfigMap. */
+/** Returns the merge patch that stores a record in the ConfigMap. The members read `has-served` when they start. */
 export function formatRecordPatch(record: RollOutRecord) {
-  return { data: { [RECORD_KEY]: JSON.stringify(record) } };
+  return {
+    data: { [RECORD_KEY]: JSON.stringify(record), ...(record.hasServed && { 'has-served': 'true' }) },
+  };
 }

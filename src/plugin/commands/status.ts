@@ -24,7 +24,7 @@ import {
   ignoreFailure,
   type Session,
 } from '../../operations/session.ts';
-import { describeController } from '../../operations/upgrade-status/controller-state.ts';
+import { describeAuthorities, describeController } from '../../operations/upgrade-status/controller-state.ts';
 import { describeUpgrade } from '../../operations/upgrade-status/step-state.ts';
 import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
@@ -142,6 +142,7 @@ async function printStatus(
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),
       ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
       ...(await describeController(session, ensemble.statefulSet, ensemble.workloads)),
+      ...(await describeAuthorities(session, ensemble, ensemble.workloads.statefulSets)),
       ...(await describeRejectedBackup(session, ensemble.statefulSet, ensemble.workloads.pods)),
     ]);
   const diagnoses = diagnose();

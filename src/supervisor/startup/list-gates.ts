@@ -4,6 +4,7 @@ import type { Finding } from '../../findings/finding.ts';
 import type { MemberContext } from '../context.ts';
 import { hasNoEnsembleData, isNewToEntrypoint, type Observation } from '../observation.ts';
 import { createHistoryGate } from './gates/history.ts';
+import { createLostVolumesGate } from './gates/lost-volumes.ts';
 import { createStartModeGate } from './gates/membership.ts';
 import { createMissingSnapshotGate } from './gates/missing-snapshot.ts';
 import { createHostnameGate } from './gates/own-hostname.ts';
@@ -63,9 +64,12 @@ export async function listGates(
     gates.push(createRepairGate(lockedVolume, repairableCorruption, services, reportFindings));
   }
   gates.push(createMissingSnapshotGate(lockedVolume, services));
+  // The chart sets this variable from the controller's record.
+  const hasServed = process.env['ENSEMBLE_HAS_SERVED'] === 'true';
   return [
     ...gates,
     createStartModeGate(resolveMember, services),
+    ...(hasServed ? [createLostVolumesGate(services)] : []),
     createVoteGate(services, () => stateFile.recordBootstrap()),
   ];
 }

@@ -5,6 +5,8 @@ import { planRollOut, type RollOutInput } from '../../../src/controller/plan-rol
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
 import { parseResources } from '../../../src/operations/cluster/resources.ts';
+import { formatDeclaredSteps } from '../../../src/operations/upgrade-status/ca-steps.ts';
+import { describeAuthorities } from '../../../src/operations/upgrade-status/controller-state.ts';
 import { CHART_PATH, HELM_PATH, runHelm } from '../../support/helm.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../support/openssl.ts';
 import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
@@ -197,8 +199,41 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
     await expect(rollBack(from, to, running)).resolves.toBeUndefined();
   });
 
-  const plan = async (declared: string, running: readonly string[]) =>
-    planRollOut({ release: await observe(declared, running), history: [], hasRunningPods: false } as never);
+  /** The controller has last rolled out `accepted`. */
+  const plan = async (declared: string, running: readonly string[], accepted?: string) =>
+    planRollOut({
+      release: await observe(declared, running),
+      history: [],
+      hasRunningPods: false,
+      acceptedCaSteps: accepted && formatDeclaredSteps((await observe(accepted, [])).voters),
+    } as never);
+
+  it.each([
+    ['2 trust', '1 done'],
+    ['2 done', '2 trust'],
+    ['2 create', '2 issue'],
+    ['2 issue', '3 create'],
+  ])(
+    'does not roll out clientsCa %s after %s, although the skipped stage changes no pod',
+    async (declared, before) => {
+      const running = `clientsCa ${before}`;
+      expect(await plan(`clientsCa ${declared}`, Array(3).fill(running), running)).toEqual({
+        kind: 'fail',
+        message: expect.stringMatching(`Upgrade with \\S+generation=${before.replace(' ', ',\\S+stage=')},`),
+      });
+    },
+  );
+
+  it.each([
+    ['clientsCa 1 done', 'clientsCa 1 done', /^$/],
+    ['clientsCa 2 trust', 'clientsCa 2 create', /clientsCa by generation 2 is at the stage trust/],
+    ['quorumCa 1 done', 'quorumCa 2 issue', /skips a stage.*Upgrade with \S+generation=2,\S+stage=issue/],
+  ])('at %s with the pods of %s, status says %s', async (declared, running, expected) => {
+    const { sets, ensemble } = await observe(declared, Array(3).fill(running));
+    const session = { cluster: { get: async () => ({ configmaps: [] }) } };
+    const lines = await describeAuthorities(session as never, { ...ensemble, statefulSet: 'zk' }, sets);
+    expect(lines.join()).toMatch(expected);
+  });
 
   it.each([
     ['quorumCa 1 done', ['quorumCa 1 done', 'quorumCa 2 issue', 'quorumCa 2 issue']],
@@ -221,8 +256,14 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
   ])('rolls out each step of %s, in both directions', async (key, steps) => {
     for (let index = 1; index < steps.length; index += 1) {
       const [before = '', after = ''] = steps.slice(index - 1).map((step) => `${key} ${step}`);
-      expect(await plan(after, [before, before, after])).toMatchObject({ kind: 'replace' });
-      expect(await plan(before, [before, after, after])).toMatchObject({ kind: 'replace' });
+      for (const accepted of [undefined, before])
+        for (const running of [
+          [before, before, after],
+          [before, after, after],
+        ])
+          for (const declared of [before, after])
+            expect(await plan(declared, running, accepted)).toMatchObject({ kind: 'replace' });
+      expect(await plan(before, [after, after, after], after)).toMatchObject({ kind: 'replace' });
     }
   });
 

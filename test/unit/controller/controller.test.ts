@@ -107,6 +107,33 @@ describe('the controller', () => {
     expect(voters.changes).toEqual(deletions(1, 2, 0));
   });
 
+  it('records that the ensemble has served only once it has had a quorum, and keeps that', async () => {
+    const readMark = (record: RollOutRecord) => formatRecordPatch(record).data['has-served'];
+    for (const voters of [
+      new Voters([]),
+      Object.assign(new Voters(['pending', 'pending', 'pending']), { newState: 'pending' }),
+    ])
+      expect(new Set((await runForAnHour(voters)).records.map(readMark))).toEqual(new Set([undefined]));
+    const voters = await createSettled();
+    const { records } = await runForAnHour(changeTemplate(voters, { newState: 'pending' }));
+    expect(new Set(records.map(readMark))).toEqual(new Set(['true']));
+  });
+
+  it('records a stage of a CA that changes no pod, and Helm waits for that', async () => {
+    const voters = Object.assign(await createSettled(), {
+      annotations: { 'zk-entrypoint/client-ca-step': '1' },
+    });
+    const startMs = voters.nowMs;
+    schedule(voters, {
+      1: () => storeRecord(voters, { version: '/1', state: 'complete', caSteps: 'client=1' }),
+    });
+    const [stored] = voters.otherPods;
+    await waitForController(voters.session, 'zk');
+    expect(voters.nowMs - startMs).toBeGreaterThanOrEqual(MINUTE_MS);
+    Object.assign(voters.otherPods, [stored]);
+    expect((await runForAnHour(voters)).records).toMatchObject([{ state: 'complete', caSteps: 'client=1' }]);
+  });
+
   it('is not Ready before the StatefulSet of its observers exists', async () => {
     const { readyMinute } = await runForAnHour(await createSettled(), {}, { hasObservers: true });
     expect(readyMinute).toBeUndefined();

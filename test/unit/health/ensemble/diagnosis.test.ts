@@ -179,7 +179,7 @@ describe('the cause and the next step', () => {
     ['empty', '2025-01-01T00:00:00Z', true, false],
     ['restore', SINCE, true, false],
   ] as const)(
-    'a recent empty start is pointed out if backups are scheduled (%s, %s, %s)',
+    'a recent empty start is pointed out, with a restore if backups are scheduled (%s, %s, %s)',
     async (origin, since, isBackupScheduled, isShown) => {
       const history = { id: 'a'.repeat(16), origin, since };
       const responses = ['leader', 'follower', 'follower'].map((mode, index) =>
@@ -188,8 +188,18 @@ describe('the cause and the next step', () => {
       const lines = await render(responses, { isBackupScheduled });
       expect(lines.at(-1) === '  kubectl zk restore --from latest --dry-run').toBe(isShown);
       expect(lines.join(' ').includes('recovery.md#reuse-retained-volumes')).toBe(isShown);
+      expect(lines.includes(`The ensemble is new: it started without data at ${SINCE}.`)).toBe(
+        origin === 'empty' && since === SINCE,
+      );
     },
   );
+
+  it('members that wait after the loss of all volumes lead to retained volumes, a restore and the consent', async () => {
+    const waiting = { kind: 'lost', remedy: 'run zk-entrypoint consent 1f0c9a3e' };
+    const lines = await render([1, 2, 3].map((id) => report(id, { volume: 'empty' }, waiting)));
+    expect(lines.join(' ')).toMatch(/lost all its volumes.*consent 1f0c9a3e.*#reuse-retained-volumes/);
+    expect(lines.at(-1)).toBe('  kubectl zk restore FILE --dry-run');
+  });
 
   it('a sentence that starts with a host name keeps its case', async () => {
     const lines = await render([createElectingMember(1, 5), createElectingMember(2, 5), down]);

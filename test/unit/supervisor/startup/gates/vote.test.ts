@@ -7,6 +7,7 @@ import { type ConsentState, deriveConsent } from '../../../../../src/storage/con
 import type { StateFileData } from '../../../../../src/storage/state-file.ts';
 import { MemberState } from '../../../../../src/supervisor/member-state.ts';
 import type { MemberDescription, VolumeState } from '../../../../../src/supervisor/observation.ts';
+import { createLostVolumesGate } from '../../../../../src/supervisor/startup/gates/lost-volumes.ts';
 import { createHostnameGate } from '../../../../../src/supervisor/startup/gates/own-hostname.ts';
 import { createVoteGate } from '../../../../../src/supervisor/startup/gates/vote.ts';
 import { refreshObservation } from '../../../../../src/supervisor/startup/observe-peers.ts';
@@ -72,6 +73,8 @@ interface Scenario {
    * A problem, such as an expired certificate, that a background task reports while the startup is waiting.
    */
   readonly backgroundFinding?: Finding;
+  /** True if the controller has seen the ensemble serve. */
+  readonly hasServed?: boolean;
 }
 
 /**
@@ -139,6 +142,7 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
   const state = new MemberState(createObservation(member, latestVolume, getResponses(0)));
   const gates = [
     createHostnameGate(member, scenario.configuredHost ?? member.self.host, services),
+    ...(scenario.hasServed ? [createLostVolumesGate(services)] : []),
     createVoteGate(services, () => recordedAfterQueries.push(counts.peerQueries)),
   ];
   const mayStart = await runGates(gates, state, services, () => refreshObservation(state, services));
@@ -386,4 +390,44 @@ describe('the startup check of the member’s hostname', () => {
     expect(outcome).toBeUndefined();
     expect(counts).toMatchObject({ lookups: 1, pauses: 1 });
   });
+});
+
+describe('a member of an ensemble that has served', () => {
+  const hasServed = true;
+
+  it('waits if every volume is empty, and names the ways out', async () => {
+    const { outcome, waits, recordedAfterQueries } = await start([NO_FILES], {
+      hasServed,
+      peerStates: [['empty', 'empty']],
+    });
+    expect([outcome, recordedAfterQueries]).toEqual([undefined, []]);
+    expect(waits.at(-1)).toMatchObject({
+      kind: 'lost',
+      remedy: expect.stringMatching(
+        /retained volumes.*kubectl zk restore.*on purpose.*zk-entrypoint consent \w+/,
+      ),
+    });
+  });
+
+  it('decides to start empty once it has consent', async () => {
+    const scenario = { hasServed, peerStates: [['empty', 'empty']], ...withEmptyVolumeConsent } as const;
+    const { waits, recordedAfterQueries } = await start([NO_FILES], scenario);
+    expect(waits.filter(({ kind }) => kind === 'lost')).toHaveLength(1);
+    expect(recordedAfterQueries).not.toEqual([]);
+  });
+
+  it.each<[string, Partial<Scenario>, boolean]>([
+    ['once another member has decided to', { peerStates: [['decided', 'empty']] }, true],
+    ['beside a quorum', { peerStates: [['serving', 'serving']] }, false],
+  ])('starts without data %s', async (_, scenario, isBootstrapping) => {
+    expect((await start([NO_FILES], { hasServed, ...scenario })).outcome).toMatchObject({ isBootstrapping });
+  });
+
+  it.each<PeerState>(['data', 'unreachable'])(
+    'does not report the loss of all volumes while a peer is "%s"',
+    async (peer) => {
+      const { outcome, waits } = await start([NO_FILES], { hasServed, peerStates: [['empty', peer]] });
+      expect([outcome, waits.at(-1)?.reason]).toEqual([undefined, 'data']);
+    },
+  );
 });

@@ -1,7 +1,6 @@
 /** Keeps a rollback or a sync from skipping a stage in the replacement of a private CA (chart/templates/_ca-replacement.tpl). */
 import * as v from 'valibot';
-import { getName, type Pod } from '../operations/cluster/resources.ts';
-import type { Release } from '../operations/upgrade-status/release.ts';
+import { getName, type Pod, type StatefulSet } from '../cluster/resources.ts';
 
 const SIDES = [
   { side: 'client', key: 'clientsCa', secret: 'server-tls', stages: ['create', 'trust', 'issue', 'done'] },
@@ -9,6 +8,11 @@ const SIDES = [
 ] as const;
 
 type Side = (typeof SIDES)[number];
+
+interface Release {
+  readonly voters: StatefulSet;
+  readonly ensemble: { readonly pods: readonly Pod[] };
+}
 
 const ProjectedSecrets = v.object({
   projected: v.object({ sources: v.array(v.object({ secret: v.optional(v.object({ name: v.string() })) })) }),
@@ -26,8 +30,21 @@ function formatValues(side: Side, step: number): string {
 }
 
 /** Returns undefined if the chart does not create this CA. */
-function readDeclaredStep({ voters }: Release, { side }: Side): number | undefined {
+function readDeclaredStep({ voters }: Pick<Release, 'voters'>, { side }: Side): number | undefined {
   const text = voters.metadata.annotations[`zk-entrypoint/${side}-ca-step`];
+  return text === undefined ? undefined : Number(text);
+}
+
+/** Lists the steps of a StatefulSet, as in `client=0,quorum=2`. */
+export function formatDeclaredSteps(voters: StatefulSet): string {
+  return SIDES.flatMap((side) => {
+    const step = readDeclaredStep({ voters }, side);
+    return step === undefined ? [] : `${side.side}=${step}`;
+  }).join();
+}
+
+function parseStep(steps: string, { side }: Side): number | undefined {
+  const [, text] = new RegExp(`\\b${side}=(\\d+)`).exec(steps) ?? [];
   return text === undefined ? undefined : Number(text);
 }
 
@@ -46,27 +63,38 @@ function listPossibleSteps(release: Release, { side, secret, stages }: Side, pod
   return [served < trusted ? done - 2 : done - 1];
 }
 
-/** Returns the possible steps of most pods, or none if there is no such majority. */
-function listRunningSteps(release: Release, side: Side): number[] {
+/** Returns the possible steps of most pods, or none if there is no such majority. Of two, the one nearer to `accepted` counts. */
+function listRunningSteps(release: Release, side: Side, accepted: number | undefined): number[] {
   const { pods } = release.ensemble;
   const groups = Map.groupBy(
     pods.map((pod) => listPossibleSteps(release, side, pod)),
     String,
   );
-  return groups.values().find(({ length }) => length > pods.length / 2)?.[0] ?? [];
+  const steps = groups.values().find(({ length }) => length > pods.length / 2)?.[0] ?? [];
+  if (accepted === undefined) return steps;
+  return steps.toSorted((a, b) => Math.abs(a - accepted) - Math.abs(b - accepted)).slice(0, 1);
 }
 
-/** Explains why the pods must not get the template of their StatefulSet. */
-export function describeSkippedStage(release: Release): string | undefined {
+/** Names the stage of each CA that is being replaced. */
+export function describeStages(voters: StatefulSet): string[] {
+  return SIDES.flatMap((side) => {
+    const { generation, stage } = locate(side, readDeclaredStep({ voters }, side) ?? 0);
+    if (stage === 'done') return [];
+    return `The replacement of ${side.key} by generation ${generation} is at the stage ${stage} (docs/security.md#rotate-the-ca).`;
+  });
+}
+
+/** Explains why the pods must not get the template of their StatefulSet. The controller has last rolled out `acceptedSteps`. */
+export function describeSkippedStage(release: Release, acceptedSteps = ''): string | undefined {
   for (const side of SIDES) {
     const declared = readDeclaredStep(release, side);
     if (declared === undefined) continue;
-    const running = listRunningSteps(release, side);
+    const running = listRunningSteps(release, side, parseStep(acceptedSteps, side));
     if (running.length === 0 || running.some((step) => Math.abs(step - declared) <= 1)) continue;
     // In a replacement, the later of two steps may have reissued the applications' certificates. Otherwise none has begun.
     const [first = 0, last = first] = running;
     const step = locate(side, first).stage === 'done' ? first : last;
-    return `${formatValues(side, declared)} skips a stage in the replacement of the CA, which locks out clients or members, so no pod was replaced. Upgrade with ${formatValues(side, step)}, which the members have, and then change one stage at a time.`;
+    return `${formatValues(side, declared)} skips a stage in the replacement of the CA, which locks out clients or members. Upgrade with ${formatValues(side, step)}, which the members have, and then change one stage at a time.`;
   }
   return undefined;
 }
@@ -74,10 +102,9 @@ export function describeSkippedStage(release: Release): string | undefined {
 /** Explains why a rollback must not change the Secrets. `targets` has the revision's steps, as in `client=0,quorum=2`. */
 export function describeUnsafeRollback(release: Release, targets: string): string | undefined {
   for (const side of SIDES) {
-    const [, text] = new RegExp(`\\b${side.side}=(\\d+)`).exec(targets) ?? [];
-    if (text === undefined) continue;
+    const target = parseStep(targets, side);
+    if (target === undefined) continue;
     const current = readDeclaredStep(release, side) ?? 0;
-    const target = Number(text);
     const isDone = locate(side, current).stage === 'done';
     const running = release.ensemble.pods.map((pod) => listPossibleSteps(release, side, pod));
     // Once a replacement is complete, the old CA may have been deleted, and cert-manager would silently create another.
