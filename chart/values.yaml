@@ -785,8 +785,11 @@ auth:
     # schema: {minLength: 1}
     existingSecretUsersKey: users
   quorum:
-    # Whether to enable SASL authentication between members. To enable it on a running ensemble, roll out each value of
-    # `mode` in order.
+    # Whether a new ensemble without quorum TLS gets a random password for SASL between its members. See "The members'
+    # password" in docs/authentication.md.
+    generatePassword: true
+    # Whether to enable SASL between members with your own credentials. To enable it on a running ensemble, roll out each
+    # value of `mode` in order.
     enabled: false
     # The migration step. Members accept authentication but do not authenticate themselves (`accept`), authenticate but
     # still accept members that do not (`both`), or require authentication (`require`).

@@ -126,10 +126,8 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- $isExposed := or (has "LoadBalancer" $types) (has "NodePort" $types) }}
 {{- $needsLogin := and $values.auth.client.enabled $values.auth.client.required }}
 {{- if and $values.networkPolicy.enabled (eq (toString $values.networkPolicy.allowExternal) "auto") (not $isExposed) (not $needsLogin) }}
-{{- /* Argo CD renders every sync as an installation, but without a cluster. A real list is not empty even if it has no items. */}}
-{{- $seesCluster := or (and $values.listObjects (lookup "v1" "Service" $namespace "")) (lookup "v1" "ConfigMap" $namespace "kube-root-ca.crt") }}
 {{- $hasPast := or $values.restore.from (lookup "apps/v1" "StatefulSet" $namespace $name) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name)) }}
-{{- $isNew := and .Release.IsInstall $seesCluster (not $hasPast) }}
+{{- $isNew := and .Release.IsInstall (include "zk-entrypoint.seesCluster" .) (not $hasPast) }}
 {{- /* The chart's own rule for a port precedes those of extraIngress. Other charts' policies have no port named health. */}}
 {{- $admitsOthers := dict }}
 {{- range $rule := dig "spec" "ingress" list (lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name) }}

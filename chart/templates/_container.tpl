@@ -7,6 +7,12 @@
 - name: POD_UID
   valueFrom: { fieldRef: { fieldPath: metadata.uid } }
 {{- $root := .root }}
+{{- include "zk-entrypoint.quorumSecretEnv" $root }}
+{{- /* The controller records this, if there is one. Members without persistence lose their data on purpose. */}}
+{{- if $root.Values.persistence.enabled }}
+- name: ENSEMBLE_HAS_SERVED
+  valueFrom: { configMapKeyRef: { name: {{ include "zookeeper.fullname" $root }}-rollout, key: has-served, optional: true } }
+{{- end }}
 {{- $extraEnv := include "zk-entrypoint.renderValue" (dict "root" $root "value" $root.Values.extraEnvVars) | fromYamlArray }}
 {{- if .withSettings }}
 {{- include "zk-entrypoint.settingsEnv" $root }}

@@ -18,6 +18,16 @@
   (and (eq $login "require") "the required SASL login (auth.client.required)") | compact | toJson }}
 {{- end }}
 
+{{- /* The protections that the values ask for, separated by commas. The StatefulSet records them, so that the Job before a
+       managed upgrade can compare them where `lookup` finds nothing. */}}
+{{- define "zk-entrypoint.protections" -}}
+{{- $wanted := dict
+  "variables" (include "zk-entrypoint.settings" . | fromYaml)
+  "env" (include "zk-entrypoint.env" (dict "root" . "withSettings" false) | fromYamlArray)
+  "isPlaintextHidden" .Values.service.disableBaseClientPort }}
+{{- include "zk-entrypoint.listProtections" $wanted | fromJsonArray | join ", " }}
+{{- end }}
+
 {{- define "zk-entrypoint.describeDowngrade" -}}
 {{- $name := include "zookeeper.fullname" . }}
 {{- with and (not .Values.allowSecurityDowngrade) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
@@ -32,11 +42,7 @@
 {{- $ports := dig "spec" "ports" list (lookup "v1" "Service" $.Release.Namespace $name) }}
 {{- $wasHidden := and $ports (not (contains `"targetPort":"client"` (toJson $ports))) }}
 {{- $lost := include "zk-entrypoint.listProtections" (dict "variables" $variables "env" $container.env "isPlaintextHidden" $wasHidden) | fromJsonArray }}
-{{- $wanted := dict
-  "variables" (include "zk-entrypoint.settings" $ | fromYaml)
-  "env" (include "zk-entrypoint.env" (dict "root" $ "withSettings" false) | fromYamlArray)
-  "isPlaintextHidden" $.Values.service.disableBaseClientPort }}
-{{- range include "zk-entrypoint.listProtections" $wanted | fromJsonArray }}
+{{- range include "zk-entrypoint.protections" $ | splitList ", " }}
 {{- $lost = without $lost . }}
 {{- end }}
 {{- with $lost -}}

@@ -160,6 +160,7 @@
 {{- else }}
 {{- $problems = append $problems (include "zk-entrypoint.describeRename" .) }}
 {{- $problems = append $problems (include "zk-entrypoint.describeDowngrade" .) }}
+{{- $problems = append $problems (include "zk-entrypoint.describeDroppedQuorumSecret" .) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
 {{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}

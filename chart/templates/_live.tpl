@@ -1,6 +1,12 @@
 {{- /* Guards that compare the values with the StatefulSets in the cluster. Helm applies a StatefulSet after most other objects, so
        an upgrade that the API server rejects has already changed those. Without cluster access, the guards find nothing. */}}
 
+{{- /* Returns `true` if `lookup` works. Argo CD renders every sync as an installation, but without a cluster. A real list is not
+       empty even if it has no items. */}}
+{{- define "zk-entrypoint.seesCluster" -}}
+{{- if or (and .Values.listObjects (lookup "v1" "Service" .Release.Namespace "")) (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}true{{ end }}
+{{- end }}
+
 {{- /* The values that the immutable fields of a live StatefulSet require, as YAML by path, where the given values differ. Labels
        and annotations may have further keys, which post-renderers add. Arguments: root, live. */}}
 {{- define "zk-entrypoint.findImmutableValues" -}}

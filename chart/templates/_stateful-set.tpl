@@ -25,6 +25,9 @@
 {{- $strategy = dict "type" "OnDelete" }}
 {{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}
 {{- $_ := set $annotations "zk-entrypoint/checksum" .checksum }}
+{{- with include "zk-entrypoint.protections" $root }}
+{{- $_ := set $annotations "zk-entrypoint/protections" . }}
+{{- end }}
 {{- else }}
 {{- include "zk-entrypoint.checkScaledReplicas" . }}
 {{- if ne (toString ($strategy).type) "OnDelete" }}

@@ -21,17 +21,24 @@
 {{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "upgrade") | fromYaml }}
 {{- $preflight := printf "%s-preflight" $set }}
 {{- $mayStop := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (list $preflight) "verbs" (list "patch") }}
+{{- $wantsSecret := include "zk-entrypoint.wantsQuorumSecret" . }}
+{{- $mayCreate := and $wantsSecret (dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "create")) }}
 {{- $hook := merge (dict "helm.sh/hook" (ternary "pre-upgrade" "pre-upgrade,pre-rollback" (empty $checksRollback)) "helm.sh/hook-weight" "-4") $deletion }}
-{{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rules" (list $mayStop)) }}
+{{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rules" (compact (list $mayStop $mayCreate))) }}
 {{- $_ := merge $deletion (include "zk-entrypoint.hookLogAnnotations" . | fromYaml) }}
 {{- /* `kubectl zk status` finds the checks by this label. */}}
 {{- $_ := set $labels "zk-upgrade-of" $set }}
 
 {{- /* The check follows the hooks of a parent chart, and the wait precedes them. */}}
 {{- $size := list $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)) }}
+{{- /* Argo CD also runs this Job before the first sync. */}}
+{{- $prepareEnv := list
+  (and (not $values.allowSecurityDowngrade) (dict "name" "UPGRADE_PROTECTIONS" "value" (include "zk-entrypoint.protections" . | default "none")))
+  (and $wantsSecret (dict "name" "UPGRADE_QUORUM_SECRET" "value" (include "zk-entrypoint.quorumSecretName" .))) }}
 {{- $jobs := list
   (dict "name" (printf "%s-prepare" $set) "account" $account "labels" $labels "deadline" 270
     "args" (prepend $size "check-size")
+    "env" (compact $prepareEnv)
     "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999"))
   (dict "name" (printf "%s-upgrade" $set) "account" (printf "%s-rollout" $set) "deadline" (add 60 (include "zk-entrypoint.rollOutSeconds" .))
     "labels" (include "zk-entrypoint.jobLabels" (dict "root" . "component" "rollout") | fromYaml)

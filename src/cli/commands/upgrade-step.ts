@@ -1,9 +1,11 @@
 import { translateEarlierStep } from '../../controller/earlier-charts.ts';
 import { checkRollback, checkUpgrade } from '../../controller/hooks/check.ts';
+import { checkProtections, isNewEnsemble } from '../../controller/hooks/protections.ts';
 import { waitForController, waitForImage } from '../../controller/hooks/wait.ts';
 import { type PodSession, runInPod } from '../../controller/io/pod-session.ts';
 import { rollOut } from '../../controller/roll-out.ts';
 import { InterruptedError, ignoreFailure } from '../../operations/session.ts';
+import { randomHexDigits } from '../../platform/crypto.ts';
 import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf, UpgradeStep } from '../definitions.ts';
@@ -31,7 +33,13 @@ export async function upgradeStep(
   switch (step) {
     case 'check-size': {
       const sizes = requireSizes();
-      return run((session) => checkUpgrade(session, name, sizes));
+      const { UPGRADE_PROTECTIONS: protections, UPGRADE_QUORUM_SECRET: secret } = process.env;
+      return run(async (session) => {
+        if (protections) await checkProtections(session, name, protections);
+        await checkUpgrade(session, name, sizes);
+        if (secret && (await isNewEnsemble(session, name)))
+          await session.cluster.createSecret(secret, { user: 'zk', password: randomHexDigits(32) });
+      });
     }
     case 'check-rollback': {
       const sizes = requireSizes();

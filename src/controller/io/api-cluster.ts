@@ -58,6 +58,8 @@ interface ApiOptions {
 
 export interface ApiCluster extends Cluster {
   mergePatch(type: 'pods' | 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
+  /** Keeps a Secret that already exists. */
+  createSecret(name: string, stringData: Readonly<Record<string, string>>): Promise<void>;
 }
 
 /** Observers have a StatefulSet of their own, and can also have their own headless Service. */
@@ -115,7 +117,8 @@ export function connectFromPod({
     const response = await requestApi(requireAccess(), request);
     // With 409, the object has another uid.
     const isGone = request.method === 'DELETE' && (response.status === 404 || response.status === 409);
-    if (!isGone) assertAccepted(response);
+    const exists = request.method === 'POST' && response.status === 409;
+    if (!isGone && !exists) assertAccepted(response);
     return response;
   };
   const explain = (error: unknown) => {
@@ -225,6 +228,16 @@ export function connectFromPod({
         isRepeatable: true,
         signal: createDeadline(),
       }).catch(failTo(`patch ${name}`));
+    },
+    async createSecret(name, stringData) {
+      await send({
+        method: 'POST',
+        path: `/api/v1/namespaces/${namespace}/secrets`,
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData }),
+        isRepeatable: true,
+        signal: createDeadline(),
+      }).catch(failTo(`create the Secret ${name}`));
     },
     scale: async () => refuse('scale'),
     patch: async () => refuse('patch'),

@@ -46,7 +46,7 @@ export function readApiAccess(
 export type ApiAccess = NonNullable<ReturnType<typeof readApiAccess>>;
 
 export interface ApiRequest {
-  readonly method: 'GET' | 'DELETE' | 'PATCH';
+  readonly method: 'GET' | 'DELETE' | 'PATCH' | 'POST';
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;

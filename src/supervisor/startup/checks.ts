@@ -163,15 +163,19 @@ export function* checkPeers(observation: Observation, configuredEnsemble: Ensemb
   const lastServedState = volume.stateData?.members.length ? volume.stateData : undefined;
   const peerStatuses = responses.flatMap((peer) => peer.status ?? []);
   // A peer that has not started ZooKeeper yet may be about to skip the same step.
-  const runningVoters = getValidatedPeers(observation).flatMap((peer) =>
-    member.voters.includes(peer.member.id) && (isPeerServing(peer) || peer.isElecting)
-      ? (peer.status ?? [])
-      : [],
+  const runningPeers = getValidatedPeers(observation).filter(
+    (peer) => member.voters.includes(peer.member.id) && (isPeerServing(peer) || peer.isElecting),
   );
+  const runningVoters = runningPeers.flatMap(({ status }) => status ?? []);
+  const steps = readSecuritySteps(buildZooCfgEntries(input));
+  // A reinstallation of the chart gives old volumes a password. That locks out nobody, because all members start with it.
+  const allRequireLogin =
+    member.config.platform === 'kubernetes' &&
+    [steps, ...runningPeers.map(({ status }) => status)].every((each) => each?.quorumLogin === 'require');
   const ownVoteCount = member.voters.includes(member.self.id) ? 1 : 0;
   yield* validateSecuritySteps(
-    readSecuritySteps(buildZooCfgEntries(input)),
-    lastServedState,
+    steps,
+    allRequireLogin ? { quorumTls: lastServedState?.quorumTls } : lastServedState,
     peerStatuses,
     member.voters.length,
     { steps: runningVoters, isQuorum: 2 * (runningVoters.length + ownVoteCount) > member.voters.length },

@@ -16,6 +16,12 @@ it('the data survives when the Helm chart is installed without managed upgrades,
 
   const ensemble = new Ensemble(namespace, RELEASE);
   const writer = await useWriter(ensemble);
+  const readPassword = () =>
+    namespace.kubectl('get', 'secret/zk-zookeeper-quorum-password', '--output=jsonpath={.data}');
+  const password = await readPassword();
+  const status = await namespace.kubectl('zk', 'status', '--output=wide');
+  expect(status).toContain('The ensemble is new');
+  expect(status).toMatch(/^ *quorum +2888 .* only with /m);
   const defaultHeaps = await heapOfEachMember(ensemble);
 
   await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', '--set=heapSize=300', '--wait');
@@ -36,5 +42,6 @@ it('the data survives when the Helm chart is installed without managed upgrades,
   const plainImageFlag = '--set-string=image.repository=zookeeper/zk-entrypoint';
   await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, plainImageFlag, '--wait');
   await ensemble.waitUntilHealthy();
+  expect(await readPassword()).toBe(password);
   await writer.verifyNoWriteLost();
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { createSessionsPod, openClusterSessions } from '../../support/cluster/sessions.ts';
 import { IMAGE, IMAGE_NAME } from '../../support/cluster-ensemble/cluster.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
@@ -56,7 +57,7 @@ it('an ensemble can be upgraded from the image and manifests of the previous ver
 });
 
 if (isLongTestRun)
-  it('a Helm release of the previous chart version can be upgraded with --reuse-values and rolled back without losing writes', async () => {
+  it('a Helm release of the previous chart version can be upgraded with --reuse-values and rolled back without losing writes or sessions', async () => {
     const namespace = await useNamespace('upgrade-chart');
     const ensemble = new Ensemble(namespace, { name: 'zk-zookeeper', service: 'zk-zookeeper' });
     const previousChart = join(PREVIOUS_FILES, 'chart');
@@ -68,11 +69,14 @@ if (isLongTestRun)
       '--set-string=image.tag=previous',
     );
     await waitForImage(ensemble, PREVIOUS_IMAGE);
+    await createSessionsPod(namespace);
     const writer = await useWriter(ensemble);
+    const closeSessions = await openClusterSessions(namespace, 'zk-zookeeper:2181', 5);
 
     await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', ...CHART_IMAGE_FLAGS);
     await waitForImage(ensemble, IMAGE_NAME);
     await namespace.helm('rollback', 'zk', '1');
     await waitForImage(ensemble, PREVIOUS_IMAGE);
+    expect(await closeSessions()).toMatchObject({ lost: 0 });
     await writer.verifyNoWriteLost();
   });

@@ -1,6 +1,8 @@
 /** Tests the guard against an upgrade that lets clients in without TLS or a login. */
 import { describe, expect, it } from 'vitest';
+import { checkProtections } from '../../../src/controller/hooks/protections.ts';
 import { extractObjects } from '../../../src/manifest/objects/objects.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import {
   buildValuesFromPaths,
   HELM_PATH,
@@ -9,7 +11,7 @@ import {
   type Values,
 } from '../../support/helm.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { useApiServer } from './rendered.ts';
+import { readEnvironment, useApiServer } from './rendered.ts';
 
 const TLS = { 'tls.client.enabled': true, 'tls.client.existingSecret': 'tls' };
 const MUTUAL = { 'tls.client.auth': 'need' };
@@ -56,5 +58,36 @@ describe.skipIf(HELM_PATH === '')('an upgrade', () => {
     ],
   ])('from %j to %j needs no confirmation', async (before, after) => {
     expect(await upgrade(before, after)).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+});
+
+describe.skipIf(HELM_PATH === '')('a sync that renders the chart without a cluster', () => {
+  const render = async (values: Values) =>
+    extractObjects(
+      parseYamlDocuments(
+        await renderChartTemplates(buildValuesFromPaths({ ...values, 'managedUpgrades.enabled': true })),
+      ),
+    );
+  const readWanted = async (values: Values) => {
+    const objects = await render(values);
+    return readEnvironment(objects, objects, 'zoo-zookeeper-prepare')['UPGRADE_PROTECTIONS'];
+  };
+  const sync = async (before: Values, after: Values) => {
+    const items = (await render(before)).filter(({ kind }) => kind === 'StatefulSet').map(({ tree }) => tree);
+    const session = { cluster: { get: async () => parseResources({ items }) }, now: Date.now };
+    return checkProtections(session as never, 'zoo-zookeeper', String(await readWanted(after)));
+  };
+
+  it('is refused by the Job before it, until a value confirms it', async () => {
+    await expect(sync({ ...TLS, ...SASL }, TLS)).rejects.toThrow(
+      /clients: SASL.*allowSecurityDowngrade=true/,
+    );
+    await expect(sync(TLS, {})).rejects.toThrow('clients: TLS');
+    expect(await readWanted({ allowSecurityDowngrade: true })).toBeUndefined();
+  });
+
+  it('may keep and add protections', async () => {
+    await expect(sync({}, {})).resolves.toBeUndefined();
+    await expect(sync(TLS, { ...TLS, ...SASL })).resolves.toBeUndefined();
   });
 });

@@ -28,6 +28,7 @@ const TESTED_ELSEWHERE = {
   enabled: 'package.test.ts tests it with a parent chart, and refused.test.ts without one',
   allowSecurityDowngrade: 'downgrade.test.ts tests it with a running release',
   'persistence.enabled': 'false causes a finding, which a test below expects',
+  'auth.quorum.generatePassword': 'quorum-password.test.ts tests it with a cluster',
 };
 
 it('every chart value is set in at least one golden-file test', () => {

@@ -127,7 +127,7 @@ export class Namespace {
 
   async apply(...items: readonly object[]): Promise<void> {
     const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-    await this.#run('kubectl', ['apply', '--server-side', '--filename=-'], { input });
+    await this.#run('kubectl', ['apply', '--server-side', '--force-conflicts', '--filename=-'], { input });
   }
 
   /**

@@ -16,12 +16,16 @@ export async function installForSessions(...flags: readonly string[]): Promise<M
   // All sessions come from one address.
   const values = '--set=podAntiAffinityPreset=hard,maxClientCnxns=1000';
   const release = await ManagedRelease.create('sessions', 3, values, ...flags);
+  await createSessionsPod(release.namespace);
+  return release;
+}
+
+export async function createSessionsPod(namespace: Namespace): Promise<void> {
   const classes = createTempDirectory();
   await compileSessions({ zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() }, classes);
-  await createWriterPod(release.namespace);
+  await createWriterPod(namespace);
   for (const file of readdirSync(classes))
-    await release.namespace.kubectl('cp', `${classes}/${file}`, `writer:/tmp/${file}`);
-  return release;
+    await namespace.kubectl('cp', `${classes}/${file}`, `writer:/tmp/${file}`);
 }
 
 export function openClusterSessions(namespace: Namespace, servers: string, count = 60) {

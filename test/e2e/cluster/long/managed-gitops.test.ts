@@ -15,6 +15,7 @@ it('in the order of Argo CD, the chart installs, delivers the fix for a crashing
   await release.expectComplete();
   const writer = await useWriter(release);
   const epoch = await release.epoch();
+  const password = await namespace.exec('zk-0', 'printenv', 'ZK_QUORUM_PASSWORD');
 
   const broken = await render('--set=extraConfig=snapCount=many,managedUpgrades.check=false');
   await syncLikeArgoCd(namespace, broken, { isTerminated: true });
@@ -25,6 +26,7 @@ it('in the order of Argo CD, the chart installs, delivers the fix for a crashing
   await sync('--set=extraConfig=snapCount=5000');
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);
+  expect(await namespace.exec('zk-0', 'printenv', 'ZK_QUORUM_PASSWORD')).toBe(password);
 
   await syncLikeArgoCd(namespace, await render('--set=extraConfig=snapCount=5000,replicaCount=1'), {
     runsHooks: false,

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { startLedger, verifyLedger } from '../../../support/cluster/ledger.ts';
 import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
+import { installProduction } from '../../../support/cluster/production.ts';
 import { IMAGE, IMAGE_NAME, REPOSITORY } from '../../../support/cluster-ensemble/cluster.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 
@@ -70,11 +72,10 @@ it('a managed release of f747e274 upgrades and rolls back, with either image in 
   const retention = '--set-json=persistentVolumeClaimRetentionPolicy={"enabled":true,"whenScaled":"Delete"}';
   const release = await ManagedRelease.installIn(namespace, 3, '--set-string=image.tag=f747e274', retention);
   const writer = await useWriter(release);
-  const [uids, epoch] = [await release.uids(), await release.epoch()];
 
   await namespace.shell('mv chart released; mv current chart');
   await release.upgrade();
-  expect(await release.uids()).toEqual(uids);
+  const epoch = await release.epoch();
   await namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/rollout-paused=true');
   expect(await release.describe()).toContain('has not confirmed the annotation');
   await namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/rollout-paused-');
@@ -106,9 +107,10 @@ it.each(['91aa2b48', 'b4e852d7', 'dbce96a9', '4179c161', '253ca262'])(
       `--set=serviceAccount.create=true,backup.enabled=true,backup.image=${IMAGE_NAME}-backup`,
     );
     const writer = await useWriter(release);
-    const uids = await release.uids();
 
     await namespace.shell('mv chart released; mv current chart');
+    await release.upgrade();
+    const uids = await release.uids();
     await release.upgrade('--set=service.perMember.internal=true');
     expect(await release.uids()).toEqual(uids);
     await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
@@ -118,6 +120,26 @@ it.each(['91aa2b48', 'b4e852d7', 'dbce96a9', '4179c161', '253ca262'])(
     await writer.verifyNoWriteLost();
   },
 );
+
+it('the production values of 253ca262 keep a Java session through an upgrade and its rollback', async () => {
+  const namespace = await useNamespace('production-released');
+  await useReleasedChart(namespace, '253ca262');
+  const release = await installProduction(
+    namespace,
+    '--set-string=image.tag=253ca262',
+    `--set=tls.certManager.clients={app},backup.image=${IMAGE_NAME}-backup`,
+  );
+  await startLedger(namespace);
+  const epoch = await release.epoch();
+
+  await namespace.shell('mv chart released; mv current chart');
+  await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`);
+  await release.expectComplete();
+  await release.rollBack(1);
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 2n);
+  await verifyLedger(namespace);
+});
 
 it('a rollback to a single server of 419b632f keeps the quorum', async () => {
   const namespace = await useNamespace('managed-shrink');

@@ -69,6 +69,9 @@ describe.skipIf(!process.env['ZK_ENTRYPOINT_CLUSTER_NETWORK_POLICIES'])(
         expect(await listOpenPorts(namespace, address)).toEqual(isStrict ? [8090] : [2181, 8090]);
         await namespace.kubectl('label', 'pod/writer', 'zk-client=true');
         await expect.poll(() => listOpenPorts(namespace, address)).toEqual([2181, 8090]);
+        const outside = await useNamespace('outside');
+        await createWriterPod(outside);
+        expect(await listOpenPorts(outside, address)).toEqual([8090]);
         const writer = await useWriter(release);
         const epoch = await release.epoch();
 

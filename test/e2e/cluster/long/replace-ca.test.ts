@@ -89,7 +89,8 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
   await namespace.shell(save);
   await runStep(cleanUp);
   expect(await namespace.kubectl('get', 'secrets', '-o', 'name')).not.toMatch(/zk-clients-ca(-2-cross)?$/m);
-  await expectRefusal('helm rollback zk 1', 'zk-rollback');
+  const [oldest] = JSON.parse(await namespace.helm('history', 'zk', '--output=json'));
+  await expectRefusal(`helm rollback zk ${oldest.revision}`, 'zk-rollback');
   await namespace.shell(
     'kubectl delete secret -l owner=helm,name=zk,status=pending-rollback; kubectl delete job zk-rollback',
   );
