@@ -144,7 +144,7 @@ export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
 export const commandDefinitions = {
   start: () =>
     createMemberCommand('start', {
-      summary: 'configure, start and supervise ZooKeeper (the container command)',
+      summary: 'derive myid, write zoo.cfg, and run ZooKeeper (the container command)',
       example: 'ZK_REPLICAS=3 zk-entrypoint start',
     }),
 

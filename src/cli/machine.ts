@@ -27,7 +27,6 @@ import {
 import { isReadableByAll, readTextWithReason, tryReadText } from '../platform/fs/read.ts';
 import { findDomain } from '../platform/network/hostname.ts';
 import { isRoot } from '../platform/process/accounts.ts';
-import { getJavaVersionOutput } from '../platform/process/probe-java.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { findSeparateLogDirs, listDataDir } from '../storage/io/list-data-files.ts';
 import { readStateFile } from '../storage/io/read-state-file.ts';
@@ -91,7 +90,6 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       isOnMountedVolume(directory) ? readFileSystemSpace(directory).sizeBytes : undefined,
     estimateSnapshotBytes,
     readJavaRelease,
-    runJava: getJavaVersionOutput,
     findJava: (javaHome) => findJava({ javaHome, path: variables['PATH'] ?? '' }),
   };
 }

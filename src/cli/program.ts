@@ -191,7 +191,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     ),
   ];
   const program = new Command('zk-entrypoint')
-    .description('Starts and supervises Apache ZooKeeper in a container, configured by ZK_* variables.')
+    .description(
+      'Runs Apache ZooKeeper in a container: derives myid from the name of a StatefulSet pod, writes zoo.cfg from ZK_* variables, supervises the server and answers its probes.',
+    )
     .version(packageJson.version)
     .commandsGroup(HELP_HEADING)
     .helpCommand('help [command]', 'show help for a command');

@@ -46,8 +46,6 @@ export interface Machine {
 
   /** Reads the `release` file, which states the Java version, of the installation that contains this executable. */
   readJavaRelease?(javaPath: string): string | undefined;
-  /** Returns the output of `java ARGS -version`, or undefined if Java cannot be run. */
-  runJava?(javaPath: string, args: readonly string[]): Promise<string | undefined>;
   /** Looks for the Java extension that was compiled for this installation. */
   findExtension?(distribution: Distribution): ExtensionChoice;
   /** Inspects the directories in which other ZooKeeper images, such as Bitnami's, keep their data. */

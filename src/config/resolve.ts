@@ -8,10 +8,10 @@ import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { chooseExtension, createExtensionFinding } from './extension.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import { shouldRequestHugePages } from './huge-pages.ts';
-import { dropRejectedKafkaFlags } from './kafka-jvm-flags.ts';
 import { hasSeveralOwnAddresses } from './listen-addresses.ts';
 import type { Machine } from './machine.ts';
 import { listCertificateExpiries, parseJavaVersion, readPodFiles } from './pod-files.ts';
+import { dropRemovedJvmFlags } from './removed-jvm-flags.ts';
 import { makePlan, type Plan } from './render/plan.ts';
 import type { PlanInput } from './render/plan-input.ts';
 import { buildZooCfgEntries } from './render/zoo-cfg-entries.ts';
@@ -28,7 +28,6 @@ import {
 } from './sources.ts';
 import { readGivenFlags } from './start-zookeeper-flags.ts';
 import type { ValidationInput } from './validation/input.ts';
-import { listJvmArguments } from './validation/jvm/command-line.ts';
 import { areValuesKnown, type UnknownSettings } from './validation/unknown-values.ts';
 import { validateSettings } from './validation/validate.ts';
 
@@ -106,9 +105,7 @@ export async function resolveConfig(
   const variables = { ...options.envFile?.variables, ...machine.variables };
   const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(javaPath)) };
   const jvmInput = { jvm, podFiles: { readText: machine.readText, stores: new Map() } };
-  const runJava = async (args: readonly string[]) => machine.runJava?.(javaPath, args);
-  const parsedForJava = await dropRejectedKafkaFlags(parsed, jvmInput, runJava);
-  const parsedWithHeap = resolveHeapSize(parsedForJava, { ...jvmInput, sources, machine });
+  const parsedWithHeap = resolveHeapSize(parsed, { ...jvmInput, sources, machine });
   const { origins, memory, heapBytes } = parsedWithHeap;
   const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, translationFindings);
 
@@ -144,18 +141,22 @@ export async function resolveConfig(
 
   // Build the zoo.cfg entries.
   const isInitLimitSet = (origins.get('initLimitTicks')?.kind ?? 'default') !== 'default';
-  const flags = listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument);
+  const { findings: flagFindings, ...remaining } = dropRemovedJvmFlags({
+    ...jvmInput,
+    settings,
+    distribution,
+  });
+  const { flags } = remaining;
   const extensionChoice = chooseExtension(machine, { settings, ensemble, distribution, flags }, jvm.java);
   const { extension } = extensionChoice;
   const renderInput = {
     ...extensionChoice,
-    settings,
+    ...remaining,
     ensemble,
     distribution,
     java: javaPath,
     heapBytes,
     memoryLimitBytes: memory.memorySource === 'limit' ? memory.memoryBytes : undefined,
-    flags,
     requestsHugePages: shouldRequestHugePages(machine, heapBytes, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
@@ -184,6 +185,7 @@ export async function resolveConfig(
     addOriginalVariableNames(origins, [
       ...translationFindings,
       ...parsedWithHeap.findings,
+      ...flagFindings,
       ...privilegeFindings,
       ...serverListFindings,
       ...identity.findings,

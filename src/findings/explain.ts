@@ -17,7 +17,7 @@ const KUBERNETES_DOCS_URL = 'https://kubernetes.io/docs';
 const LINKS_BY_CATEGORY: Readonly<Record<string, string>> = {
   DISTRIBUTION: 'https://zookeeper.apache.org/releases.html',
   IDENTITY: `${KUBERNETES_DOCS_URL}/concepts/workloads/controllers/statefulset/#stable-network-id`,
-  JVM: 'https://docs.oracle.com/en/java/javase/21/docs/specs/man/java.html',
+  JVM: 'https://docs.oracle.com/en/java/javase/25/docs/specs/man/java.html',
   MANIFEST: `${KUBERNETES_DOCS_URL}/concepts/workloads/controllers/statefulset/`,
   MEMBERSHIP: 'https://zookeeper.apache.org/doc/current/zookeeperReconfig.html',
   MEMORY: `${KUBERNETES_DOCS_URL}/concepts/configuration/manage-resources-containers/`,

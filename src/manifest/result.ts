@@ -30,8 +30,8 @@ export interface CheckResult {
    */
   readonly ours: boolean;
   /**
-   * True if the check was complete. It is false if the workload or service was skipped, or if its command or server
-   * list is unknown. In that case, the server may fail to start even though no error is reported.
+   * True if the check was complete. It is false if the workload or service was skipped, or if its command or a
+   * setting is unknown. In that case, the server may fail to start even though no error is reported.
    */
   readonly checked: boolean;
   readonly pods: readonly string[];
@@ -100,7 +100,7 @@ export function buildCheckResult({
     problem: maskSecrets(finding.problem),
     remedy: maskSecrets(finding.remedy),
   }));
-  const isFullyChecked = isCommandKnown && !pods.some(({ isServerListUnknown }) => isServerListUnknown);
+  const isFullyChecked = isCommandKnown && pods.every((pod) => pod.isFullyChecked);
   const baseResult = {
     title,
     isComposeService,

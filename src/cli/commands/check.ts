@@ -56,6 +56,12 @@ const WAIT_REASONS: Partial<Record<Finding['code'], string>> = {
   'ZK-VOLUME-081': 'its transaction logs may be incomplete',
 };
 
+/** The findings that say what the check could not find out. */
+const CAVEATS: Partial<Record<Finding['code'], string>> = {
+  'ZK-PEER-020': 'not all members could be asked',
+  'ZK-JVM-016': 'not all JVM flags could be tested',
+};
+
 /** The `summary` object of `check --output json`. */
 interface CheckSummary {
   readonly errors: number;
@@ -162,8 +168,8 @@ function formatSummary(
     summary.startedAs === undefined
       ? ''
       : `; checked with the settings of the running supervisor, pid ${summary.startedAs}`;
-  const isUncertain = summary.wouldStart && findings.some(({ code }) => code === 'ZK-PEER-020');
-  const caveat = isUncertain ? ', but not all members could be asked' : '';
+  const caveats = new Set(findings.flatMap(({ code }) => (summary.wouldStart && CAVEATS[code]) || []));
+  const caveat = caveats.size > 0 ? `, but ${[...caveats].join(', and ')}` : '';
   return `${serverPrefix}${formatVerdict(summary)}${caveat} (${counts.join(', ')})${settingsSourceNote}`;
 }
 

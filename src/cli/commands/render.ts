@@ -8,8 +8,10 @@ import {
 } from '../../config/render/masked-plan.ts';
 import type { Plan } from '../../config/render/plan.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
+import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { formatFindingLine } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
+import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { readVolumeContents } from '../../storage/io/check-volume.ts';
 import { checkVolumeFiles } from '../../supervisor/startup/checks.ts';
 import { CHOWN_AND_DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
@@ -32,7 +34,11 @@ export async function render(flags: FlagsOf<'render'>): Promise<number> {
   const mayUseExamplePod = !flags.write && flags.out === undefined && localConfig.startedAs === undefined;
   const resolution =
     (mayUseExamplePod && (await previewExamplePod(localConfig.resolution, flags))) || localConfig.resolution;
-  const { config, findingStore } = resolution;
+  const { findingStore, validationInput } = resolution;
+  const java = resolution.config?.input.java;
+  if (java !== undefined && validationInput.machine !== undefined && localConfig.startedAs === undefined)
+    findingStore.report(await findRejectedFlags(validationInput, (args) => getJavaVersionOutput(java, args)));
+  const config = findingStore.refusesStartup ? undefined : resolution.config;
   findingStore.subscribe((finding) => printToStderr(formatFindingLine(finding)));
   if (flags.explain) {
     const settings = explainSettings(resolution);

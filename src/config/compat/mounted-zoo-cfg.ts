@@ -160,8 +160,17 @@ export const SUPPORTED_VARIABLE_PATTERN =
   /^(JVMFLAGS|SERVER_JVMFLAGS|JMX(DISABLE|PORT|LOCALONLY|AUTH|SSL|LOG4J|HOSTNAME))$/;
 
 export const ADJACENT_FILES = ['zookeeper-env.sh', 'java.env', 'logback.xml', 'log4j.properties'];
-export const ADJACENT_FILE_REMEDY =
-  'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)';
+
+/** Checks whether a logging configuration takes effect because a JVM flag names it. */
+export function isNamedByFlag(path: string, variables: TranslationInput['variables']): boolean {
+  return ['JVMFLAGS', 'SERVER_JVMFLAGS'].some((name) => variables[name]?.includes(path));
+}
+
+export function getAdjacentFileRemedy(path: string): string {
+  return /env(\.sh)?$/.test(path)
+    ? 'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)'
+    : 'set ZK_LOG_LEVEL, or pass your own logging configuration as docs/monitoring.md#logs describes';
+}
 
 /**
  * Reads the JVM options from the files next to a mounted zoo.cfg, and warns about everything else in those files.
@@ -180,7 +189,7 @@ function readAdjacentFiles(
     const isShellScript = name.includes('env');
     if (!file.ok && file.exists && isShellScript)
       findings.push(createUnreadableFinding(path, file.problem, 'JVM flags'));
-    if (!file.ok) continue;
+    if (!file.ok || (!isShellScript && isNamedByFlag(path, variables))) continue;
     const script = parseShellAssignments(isShellScript ? file.text : '', {
       ...variables,
       ...Object.fromEntries(values),
@@ -197,7 +206,7 @@ function readAdjacentFiles(
         problem: isShellScript
           ? `only JVM options are read from this file, and these parts have no effect: ${ignoredParts.join(', ')}`
           : 'the file is not used, and logs go to standard output',
-        remedy: ADJACENT_FILE_REMEDY,
+        remedy: getAdjacentFileRemedy(path),
       });
   }
   const heapSizeMiB = values.get('ZK_SERVER_HEAP');

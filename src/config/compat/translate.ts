@@ -1,5 +1,6 @@
 import { parseMyid } from '../ensemble/myid-file.ts';
 import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
+import { listAccessRules } from './access-rules.ts';
 import {
   IMAGE_DATA_DIRS,
   isKafkaVariable,
@@ -212,16 +213,16 @@ function suggestsEnsemble(variables: TranslationInput['variables']): boolean {
 
 /** Matches a `NAME=value` of another image that turns on TLS or authentication. */
 const ACCESS_RULE_PATTERN =
-  /^(ZOO_(ENABLE_(QUORUM_)?AUTH|TLS_\w+_ENABLE)|ZOOKEEPER_SSL_QUORUM)=(1|yes|true)$|^ZOOKEEPER_(SECURE_CLIENT_PORT|AUTH_PROVIDER_\w+)=/i;
+  /^(ZOO_(ENABLE_(QUORUM_)?AUTH|TLS_\w+_ENABLE)|ZOOKEEPER_SSL_QUORUM)(=(1|yes|true)$|_FILE=)|^ZOOKEEPER_(SECURE_CLIENT_PORT|AUTH_PROVIDER_\w+)=/i;
 
 /** Checks whether only the variables of another image turn on TLS or authentication. */
 function reliesOnForeignAccessRule({ foreignVariables, variables }: TranslationInput): boolean {
+  const isForeignRule = ([name, value]: readonly [string, string]) =>
+    ACCESS_RULE_PATTERN.test(`${name}=${value}`) ||
+    listAccessRules(`${name.replace('ZOO_CFG_', '').replaceAll('_', '.')}=${value}`).length > 0;
   const isOwnRule = (name: string) =>
     /^ZK_\w*(TLS|USER[S_]|QUORUM_USER|LOGIN|KEYTAB)/.test(name) && variables[name];
-  return (
-    foreignVariables.some(([name, value]) => ACCESS_RULE_PATTERN.test(`${name}=${value}`)) &&
-    !Object.keys(variables).some(isOwnRule)
-  );
+  return foreignVariables.some(isForeignRule) && !Object.keys(variables).some(isOwnRule);
 }
 
 /**

@@ -1,7 +1,7 @@
+import type { Variables } from '../../util/input.ts';
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { getExtensionJar } from '../extension.ts';
-import { isRemovedJvmFlag } from '../removed-jvm-flags.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -14,6 +14,8 @@ export interface JavaCommand {
   /** The path of the `java` executable. */
   readonly file: string;
   readonly args: readonly string[];
+  /** The environment variables that Java gets with another value than the container has. */
+  readonly variables?: Variables;
 }
 
 const MAIN_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
@@ -38,7 +40,9 @@ export function buildJavaCommand(
   const { settings, distribution, heapBytes, java } = input;
   const heap = formatBytes(heapBytes);
   const extensionJar = getExtensionJar(input);
+  const variables = input.flagReplacements?.variables ?? {};
   return {
+    ...(Object.keys(variables).length > 0 && { variables }),
     file: java,
     args: [
       `-Dzookeeper.log.dir=${settings.logDir}`,
@@ -49,9 +53,6 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
-      // Java is told to ignore flags that it no longer has. They cannot be filtered out here, because they may come from
-      // an argument file or from JAVA_TOOL_OPTIONS.
-      ...(input.flags?.some(isRemovedJvmFlag) ? ['-XX:+IgnoreUnrecognizedVMOptions'] : []),
       ...buildExtensionFlags(input),
       '-cp',
       [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),

@@ -7,13 +7,20 @@ import type { Origin } from '../settings/read-setting.ts';
 import { describeSettingUsage, formatSettingValue } from '../settings/setting.ts';
 import { type Settings, settingEntries } from '../settings/table.ts';
 import { formatBytes } from '../settings/types/numbers.ts';
+import { splitArguments } from '../validation/jvm/command-line.ts';
 import { maskConfigValue, maskJvmArguments } from './mask-values.ts';
 import { makePlan, type Plan, quoteShellArgument } from './plan.ts';
 import type { PlanInput } from './plan-input.ts';
 
 /** Builds the files and the Java command for display, in the same way as for a real startup but with secrets masked. */
 export function buildMaskedPlan(input: PlanInput): Plan {
-  return makePlan({ ...input, settings: maskSettings(input.settings) });
+  const { variables = {}, files = [] } = input.flagReplacements ?? {};
+  const maskFlags = (text = '') => maskJvmArguments(splitArguments(text)).join(' ');
+  const flagReplacements = {
+    variables: Object.fromEntries(Object.entries(variables).map(([name, text]) => [name, maskFlags(text)])),
+    files: files.map((file) => ({ ...file, content: `${maskFlags(file.content)}\n` })),
+  };
+  return makePlan({ ...input, settings: maskSettings(input.settings), flagReplacements });
 }
 
 /** Returns a copy of the settings in which every value that may be a secret is masked. */
@@ -43,9 +50,10 @@ export function formatPlan({ files, java }: Plan): string {
   const sections = files.map(
     ({ path, mode, content }) => `=== ${escapeControlChars(path)} (mode ${formatMode(mode)})\n${content}`,
   );
-  const args = [java.file, ...java.args].map((argument) =>
-    escapeControlChars(quoteShellArgument(argument), Number.POSITIVE_INFINITY),
-  );
+  const args = [
+    ...Object.entries(java.variables ?? {}).map(([name, text = '']) => `${name}=${quoteShellArgument(text)}`),
+    ...[java.file, ...java.args].map(quoteShellArgument),
+  ].map((argument) => escapeControlChars(argument, Number.POSITIVE_INFINITY));
   return [...sections, `=== java command\n${args.join(' \\\n  ')}`].join('\n');
 }
 

@@ -1,3 +1,4 @@
+import type { Variables } from '../../util/input.ts';
 import type { RenderedFile } from '../../util/rendered-file.ts';
 import type { Distribution } from '../../zookeeper/distribution.ts';
 import type { Ensemble } from '../ensemble/member.ts';
@@ -8,6 +9,14 @@ import type { Settings } from '../settings/table.ts';
 export interface ExtensionChoice {
   readonly jar?: string;
   readonly problem?: string;
+}
+
+/** What replaces the sources of JVM flags that Java reads by itself, if they contain a removed flag. */
+export interface FlagReplacements {
+  /** The new values of variables such as JAVA_TOOL_OPTIONS. */
+  readonly variables: Variables;
+  /** The copies of argument files. They may contain passwords. */
+  readonly files: readonly RenderedFile[];
 }
 
 /** The input from which the configuration files and the Java command are rendered. Rendering itself does no I/O. */
@@ -21,6 +30,7 @@ export interface PlanInput {
   readonly memoryLimitBytes?: number | undefined;
   /** All JVM arguments, including those from @argument files and from variables such as JAVA_TOOL_OPTIONS. */
   readonly flags?: readonly string[];
+  readonly flagReplacements?: FlagReplacements;
   /** True if the JVM should request transparent huge pages for its heap. */
   readonly requestsHugePages?: boolean;
   /** The size of the transaction log volume, if known. */

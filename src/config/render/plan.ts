@@ -23,6 +23,7 @@ export function makePlan(input: PlanInput): Plan {
   const loggingFile = renderLoggingConfig(input);
   const javaSecurityFile = renderJavaSecurity(input);
   const jaasFile = renderJaasFile(input);
+  const argumentFiles = input.flagReplacements?.files ?? [];
   const directories = [
     confDir,
     dataDir,
@@ -31,7 +32,7 @@ export function makePlan(input: PlanInput): Plan {
     ...(membership === 'dynamic' || input.membership?.startMode.kind === 'resume'
       ? [getDynamicConfigDir(dataDir)]
       : []),
-    ...(jaasFile === undefined ? [] : [tlsWorkDir]),
+    ...(jaasFile === undefined && argumentFiles.length === 0 ? [] : [tlsWorkDir]),
   ];
   const regeneratedFiles = [
     renderZooCfgFile(input),
@@ -39,6 +40,7 @@ export function makePlan(input: PlanInput): Plan {
     renderJavaEnv(input),
     javaSecurityFile,
     jaasFile,
+    ...argumentFiles,
   ].filter((file) => file !== undefined);
   // The myid file must contain only the id, because QuorumPeerConfig does not trim whitespace from the line.
   const myidFile = {

@@ -12,10 +12,12 @@ import {
   checkIgnoredConfigFiles,
   checkJuteMaxBuffer,
   checkLauncherArguments,
+  checkSecurityManager,
   checkZooKeeperProperties,
 } from './jvm/flags.ts';
 import { checkHeapFitsMemory, checkInitialHeap } from './jvm/heap.ts';
 import { checkUnreadProperties } from './jvm/unread-properties.ts';
+import { checkUntestedFlags } from './jvm/untested-flags.ts';
 import {
   checkDynamicMembership,
   checkMemberAddresses,
@@ -55,6 +57,8 @@ const CHECKS: readonly Check[] = [
   checkTlsConfig,
   checkDistribution,
   checkLauncherArguments,
+  checkSecurityManager,
+  checkUntestedFlags,
   checkDebugger,
   checkZooKeeperProperties,
   checkUnreadProperties,

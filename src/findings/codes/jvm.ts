@@ -77,8 +77,8 @@ export const jvmCodes = {
     severity: 'error',
     title: 'The JVM would exit at startup',
     cause:
-      'Java rejects a flag ("Unrecognized VM option") or a combination of flags. The error also appears if a flag refers to a missing file, such as an agent jar or a JMX password file.',
-    fix: 'Correct or remove the flag that the message names, or mount the missing file. After a Java upgrade, look for options that were removed, such as those of the CMS collector.',
+      'Java rejects a flag ("Unrecognized VM option") or a combination of flags. The error also appears if a flag refers to a missing file, such as an agent jar or a JMX password file, or if it asks for the Security Manager, which Java 24 has removed.',
+    fix: 'Correct or remove the flag that the message names, or mount the missing file.',
   },
   'ZK-JVM-013': {
     severity: 'error',
@@ -130,5 +130,20 @@ export const jvmCodes = {
     cause:
       'A `-D` flag resembles a ZooKeeper setting, but lacks the prefix `zookeeper.`, is misspelled, works only in zoo.cfg, or needs a newer version. The widely copied `-Dquorum.auth.enableSasl` and `-DrequireClientAuthScheme` protect nothing.',
     fix: 'Use the form that the message names. The setting then takes effect for the first time, so enable SASL or TLS on a running ensemble by the steps in docs/security.md.',
+  },
+  'ZK-JVM-015': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A JVM flag of an older Java is left out',
+    cause:
+      'Java 8, 11, 17 or 21 accepted the flag, but the installed Java would exit because of it. Examples are the flags of the CMS collector and of the old GC logging. The server starts without the flag.',
+    fix: 'Remove the flag. For a GC log, use `-Xlog:gc*`.',
+  },
+  'ZK-JVM-016': {
+    severity: 'note',
+    title: 'A JVM flag cannot be tested here',
+    cause:
+      'The check runs outside the member, so it cannot ask Java about an uncommon or misspelled flag. If Java rejects the flag, the member does not start.',
+    fix: 'Run `zk-entrypoint check` in a container of the image, with the same flags.',
   },
 } satisfies CodeDefinitions;

@@ -20,8 +20,8 @@ export const migrationCodes = {
     severity: 'warning',
     title: 'A variable of another image has no effect or behaves differently',
     cause:
-      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, is overridden by a mounted zoo.cfg, or holds a JVM flag that the installed Java rejects. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
-    fix: 'Correct the variable, use the replacement that the message names, or remove the variable. If a mounted zoo.cfg overrides it, remove either the variable or the mount. If Java rejects one of its flags, correct or remove that flag. If the warning is about `ZOO_ENABLE_AUTH`, choose a value for `ZK_CLIENT_LOGIN`, as docs/migration.md#bitnami describes.',
+      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, or is overridden by a mounted zoo.cfg. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
+    fix: 'Correct the variable, use the replacement that the message names, or remove the variable. If a mounted zoo.cfg overrides it, remove either the variable or the mount. If the warning is about `ZOO_ENABLE_AUTH`, choose a value for `ZK_CLIENT_LOGIN`, as docs/migration.md#bitnami describes.',
   },
   'ZK-DIALECT-008': {
     severity: 'error',
@@ -42,7 +42,7 @@ export const migrationCodes = {
     title: 'A mounted configuration file is not used, or only in part',
     cause:
       "ZooKeeper's own scripts would use a mounted file, of which zk-entrypoint ignores all or part. It reads only the JVM and JMX options from java.env and zookeeper-env.sh, and only beside a mounted zoo.cfg. It does not read logback.xml or log4j.properties, because it generates its own logging configuration.",
-    fix: 'Move the options that you need from the file to environment variables of the pod (`JVMFLAGS`, `ZK_HEAP_SIZE`, `ZK_LOG_LEVEL`, `ZK_EXTRA_CONFIG`), and remove the file.',
+    fix: 'Move the options that you need from the file to environment variables of the pod (`JVMFLAGS`, `ZK_HEAP_SIZE`, `ZK_LOG_LEVEL`, `ZK_EXTRA_CONFIG`), and remove the file. To keep a logging configuration, see docs/monitoring.md#logs.',
   },
   'ZK-DIALECT-012': {
     severity: 'warning',
@@ -62,7 +62,7 @@ export const migrationCodes = {
     severity: 'error',
     title: 'An access rule of the previous image would be lost',
     cause:
-      "The previous image applied a file or a variable that zk-entrypoint does not use, and that can restrict access. It is a mounted replacement for one of that image's templates or scripts, or it has JVM flags for authentication or TLS.",
+      "The previous image applied a file or a variable that zk-entrypoint does not use, and that can restrict access. It is a mounted replacement for one of that image's templates, scripts or Java security files, or it has settings for authentication or TLS.",
     fix: 'Move `zoo.cfg` lines to `ZK_EXTRA_CONFIG`, and JVM flags to `JVMFLAGS`. Then remove the mount or the variable.',
   },
 } satisfies CodeDefinitions;

@@ -3,10 +3,8 @@ import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { findKubernetesObject } from '../objects/objects.ts';
 import { entriesAt, hasValueAt, listAt, stringAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
+import { type ContainerContext, resolveDownwardApi } from './downward-api.ts';
 import { findShellAssignments } from './shell-line.ts';
-import type { Workload } from './workload.ts';
-
-type ContainerContext = Pick<Workload, 'object' | 'objects' | 'container'> & { readonly podName: string };
 
 export interface ContainerVariable {
   readonly text: string;
@@ -34,7 +32,7 @@ export interface ContainerEnvironment {
  * check reports nothing about any other variable.
  */
 export const SETTING_NAME_PATTERN =
-  /^(ZK|ZOO|ZOOKEEPER|KAFKA|ALLOW)_|JVMFLAGS$|^JMX|^(POD_NAME|JAVA_HOME|EXTRA_ARGS)$/;
+  /^(ZK|ZOO|ZOOKEEPER|KAFKA|ALLOW)_|JVMFLAGS$|^JMX|^(POD_NAME|JAVA_HOME|EXTRA_ARGS|(JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS)$/;
 
 /** Matches the variables that Kubernetes injects for Services (service links). */
 const SERVICE_LINK_NAME_PATTERN = /_SERVICE_(HOST|PORT\w*)$|_PORT(_\d+_\w+)?$/;
@@ -94,7 +92,7 @@ export function resolveContainerEnvironment(
       continue;
     }
     if (hasValueAt(source)) {
-      const text = resolveFieldRef(source, containerContext);
+      const text = resolveDownwardApi(source, containerContext);
       if (text === undefined) markUnknown(name, 'the value is available only when the pod runs');
       else variables.set(name, { text, origin: '', secret: false });
       continue;
@@ -118,7 +116,7 @@ export function resolveContainerEnvironment(
           SERVICE_LINK_NAME_PATTERN.test(reference),
       )
     )
-      markUnknown(name, `the value refers to ${unresolvedReferences.join(', ')}`);
+      markUnknown(name, `the value refers to ${[...new Set(unresolvedReferences)].join(', ')}`);
     else
       variables.set(name, {
         text,
@@ -167,17 +165,6 @@ export function readDataEntries(object: YamlValue): Map<string, string> {
     ...readField('data', (text) => (isSecret ? Buffer.from(text, 'base64').toString() : text)),
     ...readField('stringData', (text) => text),
   ]);
-}
-
-/** Resolves a downward API field, if its value is known before the pod exists. */
-function resolveFieldRef(source: YamlValue, { object, podName }: ContainerContext): string | undefined {
-  const knownFieldValues: Readonly<Record<string, string>> = {
-    'metadata.name': podName,
-    'metadata.namespace': object.namespace,
-    // A placeholder is enough, because the checks only need to know that the uid is set.
-    'metadata.uid': '00000000-0000-0000-0000-000000000000',
-  };
-  return knownFieldValues[stringAt(source, 'fieldRef', 'fieldPath') ?? ''];
 }
 
 /** Creates the note that tells the user that a value cannot be determined from the checked files. */

@@ -60,8 +60,8 @@ export interface ResolvedPod extends Pick<PodDescription, 'name' | 'variables'> 
    * may change them.
    */
   readonly hasKnownDataDirs: boolean;
-  /** True if the server list cannot be determined from the checked files. Most checks are then skipped. */
-  readonly isServerListUnknown: boolean;
+  /** False if the start depends on a setting or file that the checked files do not determine. Passwords do not count. */
+  readonly isFullyChecked: boolean;
   /** The problems in the pod's configuration. Their text may still contain secrets, which `buildCheckResult` masks. */
   readonly findings: readonly Finding[];
   readonly secrets: readonly string[];
@@ -74,6 +74,8 @@ export interface ResolvedPod extends Pick<PodDescription, 'name' | 'variables'> 
  */
 const ASSUMED_MEMORY_BYTES = 8 * 2 ** 30;
 const SERVER_LIST_VARIABLES = ['ZK_REPLICAS', 'ZK_ENSEMBLE', 'ZOO_SERVERS', 'ZOOKEEPER_SERVERS'];
+
+const CREDENTIAL_NAME_PATTERN = /(PASSWORD|USER)S?(_FILE)?$/;
 
 const SETTING_VARIABLES = new Set(settingEntries.map(([, { variable }]) => variable));
 /**
@@ -203,7 +205,11 @@ export async function resolvePod(
   });
   const isAboutUnavailableFile = ({ code, subject }: Finding) =>
     code === 'ZK-DIALECT-010' && unavailablePaths.has(subject);
-  for (const finding of resolution.findings.filter(({ subject }) => !unknownSettings.includes(subject))) {
+  // A script that the command runs takes effect, which `start` would see in its variables and files.
+  const isAboutOwnScript = ({ code, subject }: Finding) =>
+    code === 'ZK-DIALECT-014' && commandLine.split(/\s+/).includes(subject);
+  for (const finding of resolution.findings) {
+    if (unknownSettings.includes(finding.subject) || isAboutOwnScript(finding)) continue;
     const origin = variables.get(finding.subject)?.origin;
     const subject = `${title} ${finding.subject}${origin ? ` (${origin})` : ''}`;
     findings.push(
@@ -217,6 +223,11 @@ export async function resolvePod(
   const isConfigUnavailable = resolution.findings.some(
     (finding) => isAboutUnavailableFile(finding) && unavailableZooCfgPaths.includes(finding.subject),
   );
+  const unavailableScripts = isConfigUnavailable
+    ? []
+    : [...unavailablePaths].filter((path) => /(java\.env|zookeeper-env\.sh)$/.test(path));
+  for (const path of unavailableScripts)
+    findings.push(createUnknownValueFinding(`${title} ${path}`, 'the file is not in the input', platform));
   const hasKnownDataDirs =
     !hasMissingSource &&
     !hasUnknownZooCfg &&
@@ -231,7 +242,12 @@ export async function resolvePod(
     variables,
     resolution,
     ensemble,
-    isServerListUnknown,
+    isFullyChecked:
+      !isServerListUnknown &&
+      !lacksSettings &&
+      unavailableScripts.length === 0 &&
+      unknownVariables.every((variable) => CREDENTIAL_NAME_PATTERN.test(variable)) &&
+      !findings.some(({ code }) => code === 'ZK-JVM-016'),
     hasKnownDataDirs,
     findings: findings.filter(({ code }) => !(isAccessUnknown && code.startsWith('ZK-ACCESS-'))),
     secrets,

@@ -64,9 +64,11 @@ export function readMountedFile(
   const isSecret = type === 'secret';
   if (type === 'projected') return 'unavailable';
   // The content of any other volume type, such as a PVC, is unknown. The file is assumed to possibly exist only if the
-  // volume is mounted at the file itself or at its directory. An emptyDir never contains the file.
-  if (!isSecret && type !== 'configMap')
-    return type === 'emptyDir' || path.slice(mountedAt.length + 1).includes('/') ? undefined : 'unavailable';
+  // volume is mounted at the file itself or at its directory. An emptyDir must also be filled first.
+  if (!isSecret && type !== 'configMap') {
+    const isEmpty = type === 'emptyDir' && !canInitContainerWrite(workload, volume);
+    return isEmpty || path.slice(mountedAt.length + 1).includes('/') ? undefined : 'unavailable';
+  }
   const name = stringAt(source, 'secretName') ?? stringAt(source, 'name') ?? '';
   const { namespace } = workload.object;
   const sourceObject = findKubernetesObject(workload.objects, {
@@ -82,6 +84,17 @@ export function readMountedFile(
     items.length === 0 ? relativePath : (stringAt(item, 'key') ?? ''),
   );
   return text === undefined ? undefined : { text, secret: isSecret };
+}
+
+function canInitContainerWrite(
+  { pod }: Workload,
+  { name, relativePath }: { readonly name: string; readonly relativePath: string },
+): boolean {
+  return listAt(pod, 'initContainers')
+    .flatMap((container) => listAt(container, 'volumeMounts'))
+    .filter((mount) => stringAt(mount, 'name') === name && valueAt(mount, 'readOnly') !== true)
+    .map((mount) => stringAt(mount, 'subPath'))
+    .some((subPath) => !subPath || isWithin(relativePath, subPath));
 }
 
 /**

@@ -157,7 +157,7 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
       ? { quorum: options.questionHandler, storage: fatalErrorMonitor }
       : undefined,
     command: { ...plan.java, args: [...extensionFlags, ...buildReadLimitFlags(config), ...plan.java.args] },
-    env: buildJvmEnvironment(variables),
+    env: buildJvmEnvironment({ ...variables, ...plan.java.variables }),
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
     jsonConverter,

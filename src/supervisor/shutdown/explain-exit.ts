@@ -6,8 +6,11 @@ import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
 import { readCommitLogCount } from '../../config/validation/extra-config.ts';
-import { listAgentVariables, listJvmArguments } from '../../config/validation/jvm/command-line.ts';
-import { VARIABLES_READ_BY_JAVA } from '../../config/validation/jvm/flags.ts';
+import {
+  listAgentVariables,
+  listJvmArguments,
+  VARIABLES_READ_BY_JAVA,
+} from '../../config/validation/jvm/command-line.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { createFinding, type Finding, formatProblem, selectRemedy } from '../../findings/finding.ts';
 import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
@@ -213,8 +216,8 @@ async function reproduceJvmError(
   if (file !== input.java) return undefined;
   const run = async (env = {}) =>
     extractJvmError((await getJavaStartupError(file, omitMainClass(args), env)) ?? '');
-  const variables = Object.entries(validationInput.jvm.variables).filter(([name]) =>
-    VARIABLES_READ_BY_JAVA.includes(name),
+  const variables = Object.entries({ ...validationInput.jvm.variables, ...plan.java.variables }).filter(
+    ([name]) => VARIABLES_READ_BY_JAVA.includes(name),
   );
   return (await run()) ?? (variables.length > 0 ? run(Object.fromEntries(variables)) : undefined);
 }

@@ -1,8 +1,23 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Plan } from '../../../src/config/render/plan.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
-import { createEntrypointLaunch, waitForServingMembers } from '../../support/real-members.ts';
+import { write } from '../../support/local-ensemble/member-actions.ts';
+import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
+import {
+  createEntrypointLaunch,
+  getTestJavaHome,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
+import {
+  applyChanges,
+  type Change,
+  CONTAINER,
+  loadBaseManifest,
+  POD,
+} from '../../unit/manifest/manifests.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -11,6 +26,174 @@ async function createMember() {
   onTestFinished(() => ensemble.close());
   return ensemble.members[0];
 }
+
+type Member = Awaited<ReturnType<typeof createMember>>;
+
+/** Runs `check`, `render` and `check --manifest` with the same variables and mounted files. */
+async function predict(member: Member, env: Variables, files: Variables = {}) {
+  const manifest = join(member.directory, 'manifest.json');
+  const mounted = Object.entries(files).map(([mountPath, text], index) => ({
+    mountPath,
+    text,
+    key: `f${index}`,
+  }));
+  const documents = applyChanges(
+    loadBaseManifest(),
+    [`${CONTAINER}.env`, Object.entries(env).map(([name, value]) => ({ name, value }))],
+    ...mounted.flatMap(({ mountPath, text, key }, index): Change[] => [
+      [`${CONTAINER}.volumeMounts[${10 + index}]`, { name: key, mountPath, subPath: key }],
+      [`${POD}.volumes[${10 + index}]`, { name: key, configMap: { name: 'zk-config' } }],
+      [`ConfigMap/zk-config data.${key}`, text],
+    ]),
+  );
+  writeFileSync(manifest, documents.map((document) => JSON.stringify(document)).join('\n---\n'));
+  const run = async (...args: string[]) => {
+    const { exitCode, stdout, stderr } = await member.run(args, { env });
+    return { exitCode, output: stdout + stderr };
+  };
+  return {
+    local: [await run('check'), await run('render')],
+    manifest: await run('check', '--manifest', manifest),
+  };
+}
+
+describe('check, check --manifest, render and start', () => {
+  it('leave out the flags of an older Java from every source, name each, and keep the others', async () => {
+    const member = await createMember();
+    const file = join(member.directory, 'flags');
+    const files = { [file]: `# Java 8's flags\n-XX:+UseParNewGC\n"-Dpassword=two words"\n` };
+    writeFileSync(file, files[file] ?? '');
+    const env = {
+      ZK_STRICT: 'true',
+      ZK_TLS_WORK_DIR: join(member.directory, 'work'),
+      ZOOKEEPER_SNAP_COUNT: '50000', // Identifies the variables as those of Confluent's image.
+      KAFKA_JVM_PERFORMANCE_OPTS: '-server -d64 -XX:MaxGCPauseMillis=21',
+      SERVER_JVMFLAGS: '-XX:+UseConcMarkSweepGC -XX:+PrintGCDateStamps',
+      JVMFLAGS: `-XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100 @${file}`,
+      JAVA_TOOL_OPTIONS: '-XX:MaxPermSize=64m "-Dkept=a b"',
+      JDK_JAVA_OPTIONS: '-XX:+UseBiasedLocking',
+      _JAVA_OPTIONS: '-Xfuture',
+    };
+    const { local, manifest } = await predict(member, env, files);
+    member.start({ env });
+    await waitForServingMembers(member);
+    const removed = /(?<=ZK-JVM-015 [^\n]*?(XX:\+?|-))\w+(?= is left out)/g;
+    for (const { exitCode, output } of [...local, manifest, { exitCode: 0, output: member.readLog() }]) {
+      expect(new Set(output.match(removed)), output).toEqual(
+        new Set([
+          'd64',
+          'UseConcMarkSweepGC',
+          'PrintGCDateStamps',
+          'GCLockerRetryAllocationCount',
+          'UseParNewGC',
+          'MaxPermSize',
+          'UseBiasedLocking',
+          'Xfuture',
+        ]),
+      );
+      expect(output).not.toContain('two words');
+      expect(exitCode, output).toBe(0);
+    }
+    const commandLine = readFileSync(`/proc/${member.jvmPid()}/cmdline`, 'utf8');
+    expect(commandLine).toContain('-XX:MaxGCPauseMillis=21');
+    expect(commandLine).not.toMatch(/IgnoreUnrecognized|two words/);
+    const jcmd = join(getTestJavaHome(), 'bin/jcmd');
+    const properties = execFileSync(jcmd, [String(member.jvmPid()), 'VM.system_properties'], {
+      encoding: 'utf8',
+    });
+    expect(properties.split('\n')).toEqual(expect.arrayContaining(['password=two words', 'kept=a b']));
+  });
+
+  it.each([
+    { JVMFLAGS: '-XX:OldSize=32m -XX:MaxGCPauseMilis=20' },
+    { ZOOKEEPER_SNAP_COUNT: '50000', KAFKA_JVM_PERFORMANCE_OPTS: '-d64 -XX:MaxGCPauseMilis=20' },
+  ] as Variables[])('report a misspelled flag beside such a flag (settings: %j)', async (env) => {
+    const member = await createMember();
+    const { local, manifest } = await predict(member, env);
+    member.start({ env });
+    const { status } = await member.waitForExit();
+    for (const result of [...local, { exitCode: status, output: member.readLog() }])
+      expect(result).toEqual({ exitCode: 78, output: expect.stringMatching(/ZK-JVM-009 .*MaxGCPauseMilis/) });
+    expect(manifest.output).toMatch(/ZK-JVM-016 .*MaxGCPauseMilis.*not checked completely/s);
+  });
+
+  it('refuse the Security Manager, and say what to do', async () => {
+    const member = await createMember();
+    const env = { JVMFLAGS: '-Djava.security.manager=allow' };
+    const { local, manifest } = await predict(member, env);
+    member.start({ env });
+    const { status } = await member.waitForExit();
+    for (const result of [...local, manifest, { exitCode: status, output: member.readLog() }])
+      expect(result).toEqual({
+        exitCode: 78,
+        output: expect.stringMatching(/no Security Manager.*remove the flag/),
+      });
+  });
+
+  it('name mounted files that have no effect, and the guide’s logging configuration works', async () => {
+    const member = await createMember();
+    const directory = join(member.directory, 'mounted');
+    const guide = readFileSync(join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
+    const { files: rendered } = JSON.parse((await member.run(['render', '--output', 'json'])).stdout) as Plan;
+    const logback = rendered
+      .find(({ path }) => path.endsWith('logback.xml'))
+      ?.content.toString()
+      .replace('</configuration>', (end) => `${/```xml\n(.*?)```/s.exec(guide)?.[1]}${end}`);
+    const files = {
+      [`${directory}/zookeeper-env.sh`]: 'JVMFLAGS=-Xmx1g',
+      [`${directory}/logback.xml`]: logback ?? '',
+    };
+    mkdirSync(directory);
+    for (const [path, text] of Object.entries(files)) writeFileSync(path, text);
+    const logDir = join(member.directory, 'logs');
+    const env = { ZOOCFGDIR: directory, ZK_LOG_DIR: logDir };
+    const { local, manifest } = await predict(member, env, files);
+    member.start({ env: { ...env, JVMFLAGS: `-Dlogback.configurationFile=${directory}/logback.xml` } });
+    await waitForServingMembers(member);
+    for (const { output } of [...local, manifest])
+      expect(output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
+    for (const { output } of [...local, manifest, { output: member.readLog() }])
+      expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*JVMFLAGS/);
+    expect(member.readLog()).not.toMatch(/ZK-DIALECT-011 .*logback.xml/);
+    await write(member, '/logged', '');
+    const log = readFileSync(join(logDir, 'zookeeper.log'), 'utf8');
+    expect(log).toMatch(/DEBUG .*FinalRequestProcessor/);
+    expect(member.readLog()).toContain('Server environment');
+  });
+});
+
+it('JMX asks for the password that KAFKA_JMX_OPTS configures', async () => {
+  const member = await createMember();
+  const block = await reservePortBlock(1);
+  onTestFinished(() => block.release());
+  const [port] = block.ports;
+  const [passwords, access] = ['jmx.password', 'jmx.access'].map((name) => join(member.directory, name)) as [
+    string,
+    string,
+  ];
+  writeFileSync(passwords, 'monitor Zx81kq0Lm3Vb7Tn5\n', { mode: 0o600 });
+  writeFileSync(access, 'monitor readonly\n');
+  const options = [
+    'host=127.0.0.1',
+    'ssl=false',
+    'authenticate=true',
+    `password.file=${passwords}`,
+    `access.file=${access}`,
+  ];
+  member.start({
+    env: {
+      ZOOKEEPER_SNAP_COUNT: '50000',
+      KAFKA_JMX_PORT: String(port),
+      KAFKA_JMX_HOSTNAME: '127.0.0.1',
+      KAFKA_JMX_OPTS: options.map((option) => `-Dcom.sun.management.jmxremote.${option}`).join(' '),
+    },
+  });
+  await waitForServingMembers(member);
+  const client = join(import.meta.dirname, 'java/JmxLogin.java');
+  const args = [client, String(port), '', 'monitor:wrong', 'monitor:Zx81kq0Lm3Vb7Tn5'];
+  const output = execFileSync(join(getTestJavaHome(), 'bin/java'), args, { encoding: 'utf8' });
+  expect(output.trim().split('\n')).toEqual(['refused', 'refused', 'read-only']);
+});
 
 describe('the `check` command with a real JVM', () => {
   it.each<[Variables, code: string]>([
@@ -40,36 +223,6 @@ describe('the `check` command with a real JVM', () => {
       expect((await member.waitForExit()).status).toBeGreaterThan(0);
     },
   );
-
-  it.each<Variables>([
-    { JVMFLAGS: '-XX:MaxRAMFraction=2 -XX:-UseCounterDecay -Xfuture' },
-    { JAVA_TOOL_OPTIONS: '-XX:G1ConcRefinementGreenZone=1' },
-  ])('flags that Java 21 accepted do not keep the server from starting (settings: %j)', async (env) => {
-    const member = await createMember();
-    expect(await member.run(['check'], { env })).toMatchObject({ exitCode: 0 });
-    member.start({ env });
-    await waitForServingMembers(member);
-  });
-
-  it('flags in KAFKA_JVM_PERFORMANCE_OPTS that Java rejects are left out with a warning, and the others apply', async () => {
-    const member = await createMember();
-    const removedFlags = ['-d64', '-XX:+UseConcMarkSweepGC', '-XX:CMSInitiatingOccupancyFraction=70'];
-    const env = {
-      ZOOKEEPER_SNAP_COUNT: '50000', // Identifies the variables as those of Confluent's image.
-      KAFKA_JVM_PERFORMANCE_OPTS: `-server ${removedFlags.join(' ')} -XX:MaxGCPauseMillis=21`,
-    };
-    const warning = 'ZK-DIALECT-005 KAFKA_JVM_PERFORMANCE_OPTS';
-    expect(await member.run(['check'], { env })).toMatchObject({
-      exitCode: 0,
-      stdout: expect.stringContaining(`warning ${warning}`),
-    });
-    member.start({ env });
-    await waitForServingMembers(member);
-    expect(member.readLog()).toContain(warning);
-    const args = readFileSync(`/proc/${member.jvmPid()}/cmdline`, 'utf8').split('\0');
-    expect(args).toContain('-XX:MaxGCPauseMillis=21');
-    expect(args.filter((argument) => removedFlags.includes(argument))).toEqual([]);
-  });
 
   it('the command accepts valid JVM flags, and does not create the GC log file that the flags specify', async () => {
     const member = await createMember();

@@ -219,7 +219,9 @@ it.each([
       },
     );
     expect(result.exitCode, result.stderr).toBe(exitCode);
-    expect(result.stderr).toMatch(exitCode === 0 ? /^$/ : /^zk-entrypoint needs Node 26 .*$/);
+    expect(result.stderr).toMatch(
+      exitCode === 0 ? /^$/ : /^zk-entrypoint needs Node 26 .*; install Node.js 26$/,
+    );
   },
 );
 

@@ -1,4 +1,4 @@
-import { isRemovedJvmFlag } from '../../removed-jvm-flags.ts';
+import { isRemovedJvmFlag } from '../../removed-jvm-flag-table.ts';
 import { buildDefaultJvmFlags } from '../../render/java-command.ts';
 import { maskJvmArguments } from '../../render/mask-values.ts';
 import { MASK } from '../../settings/mask.ts';
@@ -13,7 +13,21 @@ export interface JvmArgument {
   readonly position: number;
 }
 
-export type JvmInput = Pick<ValidationInput, 'settings' | 'jvm' | 'podFiles'>;
+export type JvmInput = Pick<ValidationInput, 'settings' | 'jvm' | 'podFiles' | 'readText'>;
+
+/** The environment variables that Java reads by itself. Unlike JVMFLAGS, they support quoted values with spaces. */
+export const VARIABLES_READ_BY_JAVA = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'];
+
+/** The major version of Java in the image. */
+const IMAGE_JAVA = 25;
+
+/** Returns the version of the Java that will run the server. Where ZooKeeper is not installed, that is the image's. */
+export function getTargetJava({
+  jvm,
+  distribution,
+}: Pick<ValidationInput, 'jvm' | 'distribution'>): number | undefined {
+  return distribution?.assumed ? IMAGE_JAVA : jvm.java;
+}
 
 /**
  * Lists all JVM arguments in the order in which the JVM applies them. A later argument overrides an earlier one.
@@ -22,15 +36,15 @@ export type JvmInput = Pick<ValidationInput, 'settings' | 'jvm' | 'podFiles'>;
  * Arguments::parse_vm_init_args). The `java` launcher inserts JDK_JAVA_OPTIONS at the start of the command line
  * (JLI_AddArgsFromEnvVar).
  */
-export function listJvmArguments({ settings, jvm, podFiles }: JvmInput): readonly JvmArgument[] {
+export function listJvmArguments(input: JvmInput): readonly JvmArgument[] {
+  const { settings, jvm } = input;
   // Replace each argument file (@file or -XX:VMOptionsFile) with its contents. This is more lenient than Java, which
   // does not allow such files, or comments in them, everywhere. Where Java does not allow them, it fails to start
   // anyway.
   const expandArgumentFiles = (args: readonly string[]) =>
     args.flatMap((arg) => {
-      const [, path] = /^(?:@|-XX:VMOptionsFile=)(.+)/.exec(arg) ?? [];
-      const file = path === undefined ? undefined : podFiles?.readText(path);
-      return file?.ok ? splitArguments(file.text.replaceAll(/^\s*#.*/gm, '')) : [arg];
+      const file = readArgumentFile(arg, input);
+      return file === undefined ? [arg] : splitArguments(file.text);
     });
   const listArgumentsOfSource = (source: string, args: readonly string[]) =>
     expandArgumentFiles(args).map(
@@ -47,10 +61,20 @@ export function listJvmArguments({ settings, jvm, podFiles }: JvmInput): readonl
   ];
 }
 
-/** Lists the user's arguments for a test JVM, without the flags that Java has removed, which the server ignores. */
-export function listArgumentsToTest(input: JvmInput): JvmArgument[] {
+/** Reads the file that `@file` or `-XX:VMOptionsFile=file` names, without its comments. */
+export function readArgumentFile(
+  argument: string,
+  { podFiles, readText }: JvmInput,
+): { readonly prefix: string; readonly text: string } | undefined {
+  const [, prefix = '', path] = /^(@|-XX:VMOptionsFile=)(.+)/.exec(argument) ?? [];
+  const file = path === undefined ? undefined : (podFiles?.readText ?? readText)?.(path);
+  return file?.ok ? { prefix, text: file.text.replaceAll(/^\s*#.*/gm, '') } : undefined;
+}
+
+/** Lists the user's arguments that reach the JVM. */
+export function listArgumentsToTest(input: JvmInput & Pick<ValidationInput, 'distribution'>): JvmArgument[] {
   return listJvmArguments(input).filter(
-    ({ argument, source }) => source !== 'generated' && !isRemovedJvmFlag(argument),
+    ({ argument, source }) => source !== 'generated' && !isRemovedJvmFlag(argument, getTargetJava(input)),
   );
 }
 
@@ -62,10 +86,20 @@ export function isBeforeGeneratedFlags({ source }: JvmArgument): boolean {
   return source === 'JAVA_TOOL_OPTIONS' || source === 'JDK_JAVA_OPTIONS';
 }
 
+const ARGUMENT_PATTERN = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
+const removeQuotes = (argument: string) => argument.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2');
+
 /** Splits text into arguments as the JVM does: at whitespace outside quotes, and with the quotes removed. */
-function splitArguments(text: string): string[] {
-  const args = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
-  return args.map((arg) => arg.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+export function splitArguments(text: string): string[] {
+  return (text.match(ARGUMENT_PATTERN) ?? []).map(removeQuotes);
+}
+
+/** Replaces or removes the arguments in a text. Those that `replace` returns unchanged keep their quotes. */
+export function filterArguments(text: string, replace: (argument: string) => readonly string[]): string {
+  return text.replaceAll(ARGUMENT_PATTERN, (quoted) => {
+    const replacement = replace(removeQuotes(quoted)).join(' ');
+    return replacement === removeQuotes(quoted) ? quoted : replacement;
+  });
 }
 
 /**

@@ -11,7 +11,13 @@ import { isLoopback } from '../../settings/types/hosts.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
 import { areValuesKnown } from '../unknown-values.ts';
-import { formatJvmArgument, getSourceVariable, listJvmArguments } from './command-line.ts';
+import {
+  formatJvmArgument,
+  getSourceVariable,
+  getTargetJava,
+  listJvmArguments,
+  VARIABLES_READ_BY_JAVA,
+} from './command-line.ts';
 
 /** Matches the Java options that take their value from the next argument (java.c, IsWhiteSpaceOption). */
 const OPTION_WITH_VALUE = /^(-p|--[a-z-]+)$/;
@@ -21,9 +27,6 @@ const NON_SERVER_OPTION =
   /^(--?(version|help)|-fullversion|--full-version|--help-extra|-[hX?md]|-jar|--(describe-)?module(=.*)?|--(list|validate)-modules|--dry-run|-Xinternalversion|-Xshare:dump)$/;
 
 const CLASS_PATH_OPTION = /^(?:--class-path|-Djava\.class\.path)=(.*)$/;
-
-/** The environment variables that Java reads by itself. Unlike JVMFLAGS, they support quoted values with spaces. */
-export const VARIABLES_READ_BY_JAVA = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'];
 
 /**
  * Reports JVM arguments that prevent `java` from starting ZooKeeper.
@@ -88,6 +91,18 @@ export function* checkLauncherArguments(input: ValidationInput): Generator<Findi
         'the value has an unmatched quote, so the JVM would exit',
         'close or remove the quote',
       );
+}
+
+/** Reports a flag that enables or allows the Security Manager, with which Java 24 and later exit (JEP 486). */
+export function* checkSecurityManager(input: ValidationInput): Generator<Finding> {
+  const flag = getSystemProperty(input, 'java.security.manager');
+  const java = getTargetJava(input) ?? 0;
+  if (flag !== undefined && flag.value !== 'disallow' && java >= 24)
+    yield createFinding('ZK-JVM-009', {
+      subject: flag.subject,
+      problem: `Java ${java} has no Security Manager, and exits if -Djava.security.manager is set`,
+      remedy: 'remove the flag, and restrict the container instead if you relied on a security policy',
+    });
 }
 
 /** Reports a debugger port through which anyone can run code in the server, or that keeps it from starting. */
@@ -176,11 +191,10 @@ const GENERATED_JAVA_ENV_PATTERN = /^JVMFLAGS="-Xmx\d+[kmgG]? -Xms\d+[kmgG]? \$J
  */
 export function* checkIgnoredConfigFiles(input: ValidationInput): Generator<Finding> {
   if (!areValuesKnown(input, 'confDir')) return;
-  const { settings, podFiles } = input;
-  const { confDir } = settings;
-  const mountedJavaEnvPaths = podFiles?.readText('/conf/zoo.cfg').ok ? [] : ['/conf/java.env'];
+  const { confDir } = input.settings;
+  const mountedJavaEnvPaths = input.readText?.('/conf/zoo.cfg').ok ? [] : ['/conf/java.env'];
   for (const path of new Set([`${confDir}/zoo.cfg`, `${confDir}/java.env`, ...mountedJavaEnvPaths])) {
-    const file = podFiles?.readText(path);
+    const file = input.readText?.(path);
     if (
       !file?.ok ||
       file.text.trim() === '' ||

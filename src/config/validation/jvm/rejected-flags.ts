@@ -1,10 +1,11 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { maskJvmArguments } from '../../render/mask-values.ts';
 import { MASK } from '../../settings/mask.ts';
-import { getSourceVariable, type JvmArgument, type JvmInput, listArgumentsToTest } from './command-line.ts';
+import type { ValidationInput } from '../input.ts';
+import { getSourceVariable, listArgumentsToTest } from './command-line.ts';
 
 /** Runs `java` with these arguments and returns its output, or undefined if it could not be run. */
-export type RunJava = (args: readonly string[]) => Promise<string | undefined>;
+type RunJava = (args: readonly string[]) => Promise<string | undefined>;
 
 /**
  * An invalid flag that is appended to the user's flags, so that the JVM exits right after it has parsed them. The JVM
@@ -19,27 +20,12 @@ const SENTINEL_FLAG = '-Xssnone';
  */
 const TESTABLE_FLAG = /^-(?:x(?!log)|d(?:32|64)$|-(?!module=)[\w-]+=)/i;
 
-interface RejectedFlag {
-  readonly flag: JvmArgument;
-  /** Java's error message, with secrets masked. */
-  readonly message: string;
-  readonly suggestion: string | undefined;
-}
-
-/** Reports the JVM flags that the installed Java rejects, and quotes Java's error message. */
-export async function findRejectedFlags(input: JvmInput, runJava: RunJava): Promise<Finding[]> {
-  return (await listRejectedFlags(input, runJava)).map(({ flag, message, suggestion }) =>
-    createFinding('ZK-JVM-009', {
-      subject: getSourceVariable(flag),
-      problem: `Java rejects a flag: ${message}`,
-      remedy: suggestion?.replace(/^Did/, 'did') ?? 'correct or remove the flag',
-    }),
-  );
-}
-
-/** Asks Java which flags it rejects. Java is run only if the user has set a flag that can be tested. */
-export async function listRejectedFlags(input: JvmInput, runJava: RunJava): Promise<RejectedFlag[]> {
-  const rejectedFlags: RejectedFlag[] = [];
+/**
+ * Reports the JVM flags that the installed Java rejects, and quotes Java's error message. Java is run only if the user
+ * has set a flag that can be tested.
+ */
+export async function findRejectedFlags(input: ValidationInput, runJava: RunJava): Promise<Finding[]> {
+  const findings: Finding[] = [];
   let remainingArguments = listArgumentsToTest(input).filter(({ argument }) => TESTABLE_FLAG.test(argument));
   while (remainingArguments.length > 0) {
     const output = await runJava([...remainingArguments.map(({ argument }) => argument), SENTINEL_FLAG]);
@@ -53,11 +39,16 @@ export async function listRejectedFlags(input: JvmInput, runJava: RunJava): Prom
     );
     if (rejectedArgument === undefined) break;
     const suggestion = outputLines.find((line) => line.startsWith('Did you mean'))?.replace(/\?.*/, '?');
-    const message = maskFlagValue(errorMessage, rejectedArgument.argument);
-    rejectedFlags.push({ flag: rejectedArgument, message, suggestion });
+    findings.push(
+      createFinding('ZK-JVM-009', {
+        subject: getSourceVariable(rejectedArgument),
+        problem: `Java rejects a flag: ${maskFlagValue(errorMessage, rejectedArgument.argument)}`,
+        remedy: suggestion?.replace(/^Did/, 'did') ?? 'correct or remove the flag',
+      }),
+    );
     remainingArguments = remainingArguments.filter((argument) => argument !== rejectedArgument);
   }
-  return rejectedFlags;
+  return findings;
 }
 
 /** Returns the name of a flag as HotSpot prints it, without `-XX:`, the sign and the value. */

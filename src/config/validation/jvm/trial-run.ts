@@ -6,7 +6,6 @@ import {
   getSourceVariable,
   isBeforeGeneratedFlags,
   type JvmArgument,
-  type JvmInput,
   listArgumentsToTest,
 } from './command-line.ts';
 import { maskFlagValue } from './rejected-flags.ts';
@@ -35,10 +34,7 @@ const REQUIRED_MODULES_BY_FLAG = [
  * Starts a test JVM with the user's flags but without ZooKeeper, and reports an error if it fails. This finds problems
  * such as two selected garbage collectors or a missing Java module. No JVM is started if there are no flags to test.
  */
-export async function findTrialRunFailure(
-  input: JvmInput & Pick<ValidationInput, 'heapBytes'>,
-  tryJava: TryJava,
-): Promise<Finding[]> {
+export async function findTrialRunFailure(input: ValidationInput, tryJava: TryJava): Promise<Finding[]> {
   const userArguments = listArgumentsToTest(input);
   const supportsJavaModules = (input.jvm.java ?? 0) >= 9;
   const trialArguments = userArguments.flatMap((argument): JvmArgument[] => {

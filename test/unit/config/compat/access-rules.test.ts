@@ -67,6 +67,16 @@ it.each<[string, Variables, Record<string, string>]>([
     OFFICIAL,
     { '/conf/zoo.cfg': 'tickTime=2000', '/conf/java.env': `if true; then JVMFLAGS=${SASL_FLAG}; fi` },
   ],
+  ["Bitnami's zoo_sample.cfg", BITNAMI, { [`${BITNAMI_DIR}/zoo_sample.cfg`]: 'enforce.auth.enabled=true' }],
+  ["Bitnami's default zoo.cfg", BITNAMI, { [`${BITNAMI_DIR}.default/zoo.cfg`]: 'sslQuorum=true' }],
+  ['the official entrypoint', OFFICIAL, { '/docker-entrypoint.sh': 'echo secureClientPort=2281 >>$CONFIG' }],
+  ["Confluent's bash-config", CONFLUENT, { '/etc/confluent/docker/bash-config': `KAFKA_OPTS=${SASL_FLAG}` }],
+  ["Java's security file", OFFICIAL, { '/opt/java/openjdk/conf/security/java.security': 'a=b' }],
+  [
+    'a Security Manager in java.env',
+    OFFICIAL,
+    { '/conf/java.env': 'JVMFLAGS=-Djava.security.manager=default' },
+  ],
   ['KAFKA_LOG4J_OPTS', { ...CONFLUENT, KAFKA_LOG4J_OPTS: SASL_FLAG }, {}],
 ])('an access rule in %s prevents the start', async (_, variables, files) => {
   expect(await listFindings(variables, files)).toContain('ZK-DIALECT-014');
@@ -110,7 +120,28 @@ it('files that are applied, generated or part of the image cause no finding', as
   ).toEqual([]);
 });
 
+it('a script that has run or has no rule, and the files of the Java in use, cause no finding', async () => {
+  const script = { '/docker-entrypoint.sh': `export JVMFLAGS=${SASL_FLAG}` };
+  expect(await listFindings({ ...OFFICIAL, JVMFLAGS: SASL_FLAG }, script)).toEqual([]);
+  expect(await listFindings(OFFICIAL, { '/docker-entrypoint.sh': '# sslQuorum=true\nexec "$@"' })).toEqual(
+    [],
+  );
+  const security = { '/opt/java/openjdk/conf/security/java.security': 'a=b' };
+  expect(await listFindings({ ...OFFICIAL, JAVA_HOME: '/opt/java/openjdk' }, security)).toEqual([]);
+});
+
 it.each([
+  ['sessionRequireClientSASLAuth=true', false],
+  ['maxCnxns=100', true],
+])('an invalid leftover is ignored only if it has no access rule: %s', async (entry, starts) => {
+  const { config } = await resolve({ ZK_REPLICAS: '1', ZOO_CFG_EXTRA: `${entry} a:b=c two words` });
+  expect(config !== undefined).toBe(starts);
+});
+
+it.each([
+  [{ ZOO_CFG_EXTRA: 'sessionRequireClientSASLAuth=true' }, ['ZK-DIALECT-001']],
+  [{ ZOO_CFG_enforce_auth_enabled: 'true' }, ['ZK-DIALECT-001']],
+  [{ ZOO_ENABLE_AUTH_FILE: '/run/secrets/auth' }, ['ZK-DIALECT-001']],
   [{ ZOO_ENABLE_AUTH: 'yes' }, ['ZK-DIALECT-001']],
   [{ ZOO_ENABLE_AUTH: 'no' }, []],
   [{ ZOO_ENABLE_AUTH: 'yes', ZK_CLIENT_USERS: 'alice:Zx81kq0Lm3Vb7Tn5' }, []],

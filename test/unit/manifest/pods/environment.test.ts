@@ -37,6 +37,7 @@ describe('resolving the environment of a container', () => {
     ['an optional key that is missing as unset', keyRef('configMapKeyRef', 'c', 'Z', true), undefined],
     ['an optional object that is missing as unset', keyRef('configMapKeyRef', 'z', 'Z', true), undefined],
     ['the pod’s name', fieldRef('metadata.name'), 'zk-1'],
+    ['the pod’s ordinal', fieldRef("metadata.labels['apps.kubernetes.io/pod-index']"), '1'],
     ['the namespace', fieldRef('metadata.namespace'), 'default'],
   ])('an env entry gets the value that Kubernetes would give it (case: %s)', (_, env, expected) => {
     const { texts, findings } = resolveEnvironment({ env });
@@ -68,8 +69,10 @@ describe('resolving the environment of a container', () => {
 
   it.each([
     ['status.podIP', fieldRef('status.podIP')],
-    ["the pod's ordinal", fieldRef("metadata.labels['apps.kubernetes.io/pod-index']")],
-    ['a limit', [{ name: 'X', valueFrom: { resourceFieldRef: { resource: 'limits.memory' } } }]],
+    [
+      'a limit that is not set',
+      [{ name: 'X', valueFrom: { resourceFieldRef: { resource: 'limits.memory' } } }],
+    ],
     ['a key that the ConfigMap lacks', keyRef('configMapKeyRef', 'c', 'Z')],
     ['an object that is not in the input', keyRef('secretKeyRef', 'z', 'Z')],
     [
