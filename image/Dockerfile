@@ -70,7 +70,6 @@ COPY scripts/train-cache /tmp/train-cache
 COPY --from=java /certificates /tmp/certificates
 COPY scripts/generate/sbom.ts package-lock.json /tmp/sbom/
 COPY --from=java /java.status /tmp/sbom/
-COPY scripts/lib/zip.mjs /tmp/lib/
 COPY --from=stage /dist/metafile-cjs.json /tmp/sbom/
 COPY --from=stage /stage/licenses /usr/share/doc/zk-entrypoint
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readZipFiles } from './lib/zip.mjs';
+import { ZipBuffer } from 'node:zlib';
 
 const RECORDED_KEYS_FILE = join(import.meta.dirname, '../test/fixtures/zookeeper-keys.txt');
 
@@ -49,8 +49,8 @@ interface ClassFile {
 }
 
 function readJarClasses(zip: Buffer): ClassFile[] {
-  const files = readZipFiles(zip, (name) => name.endsWith('.class'));
-  return files.map(({ name, content }) => ({ name: name.slice(0, -'.class'.length), bytecode: content }));
+  const files = [...new ZipBuffer(zip)].filter(([name]) => name.endsWith('.class'));
+  return files.map(([name, entry]) => ({ name: name.slice(0, -'.class'.length), bytecode: entry.contentSync() }));
 }
 
 /**

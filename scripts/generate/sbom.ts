@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { readZipFiles } from '../lib/zip.mjs';
+import { ZipBuffer } from 'node:zlib';
 
 /** One entry of the image's software bill of materials (SBOM), in CycloneDX format. */
 interface Component {
@@ -65,8 +65,8 @@ export function listBundledPackages(
 
 /** Reads the pom.properties files that Maven stores in a jar. */
 function readMavenProperties(zip: Buffer): string[] {
-  const files = readZipFiles(zip, (name) => /^META-INF\/maven\/.+\/pom\.properties$/.test(name));
-  return files.map(({ content }) => content.toString('latin1').replaceAll('\r', ''));
+  const files = [...new ZipBuffer(zip)].filter(([name]) => /^META-INF\/maven\/.+\/pom\.properties$/.test(name));
+  return files.map(([, entry]) => entry.contentSync().toString('latin1').replaceAll('\r', ''));
 }
 
 /** The Maven groups of jars in ZooKeeper's distributions that may have no pom.properties. */

@@ -210,15 +210,12 @@ sha512_is() { # SUM FILE
 # Extracts one file from a zip archive. It uses Node.js, because a minimal Debian has no unzip.
 unzip_member() { # ARCHIVE MEMBER TARGET
   # shellcheck disable=SC2016 # The text is JavaScript.
-  node --input-type=module -e '
-import { readFileSync, writeFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
-const [reader, archive, member, target] = process.argv.slice(1);
-const { readZipFiles } = await import(pathToFileURL(reader));
-const [file] = readZipFiles(readFileSync(archive), (name) => name === member);
-if (file) writeFileSync(target, file.content);
+  node --no-warnings -e '
+const [archive, member, target] = process.argv.slice(1);
+const zip = new zlib.ZipBuffer(fs.readFileSync(archive));
+if (zip.has(member)) fs.writeFileSync(target, zip.get(member).contentSync());
 else console.error(`${archive} does not contain ${member}`), process.exit(1);
-' "$repo/scripts/lib/zip.mjs" "$@"
+' "$@"
 }
 
 # Downloads Debian packages (NAME or NAME/SUITE) and unpacks them into one tree. apt provides the URLs and signed

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Prepares a fresh clone: installs the npm packages, builds the program, downloads Java and ZooKeeper, and compiles the
-# extension. Steps that are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts a current Node.js
+# extension. Steps that are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts the npm packages' tools
 # on PATH. Source this file.
 
 # shellcheck source=scripts/lib/common.sh
@@ -34,7 +34,9 @@ check_machine() {
 
 require_node() {
   have node && have npm || fail 69 'node or npm is not installed: install Node.js 26 or newer with npm'
-  [[ ! $(node --version) =~ ^v1?[0-9]\. ]] || fail 69 "Node.js $(node --version) is too old: install version 26 or newer"
+  local version
+  version=$(node --version)
+  [[ ! $version =~ ^v(1?[0-9]|2[0-5]|26\.([0-9]|1[0-4]))\. ]] || fail 69 "Node.js $version is too old: install version 26.15 or newer"
 }
 
 install_packages() {
@@ -44,19 +46,6 @@ install_packages() {
     # npm passes the --global of an outer install on to this one (npm/cli#8440).
     run_quietly npm install --global=false --prefix "$repo" --no-save --no-audit --no-fund "$@"
   fi
-  link_node
-}
-
-# The project needs Node.js 26. If the installed version is older, this links the pinned version into node_modules/.bin,
-# which comes first on PATH in all scripts.
-link_node() {
-  [ "$(PATH=$repo/node_modules/.bin:$PATH node -p 'parseInt(process.versions.node) >= 26')" != true ] || return 0
-  local node
-  node=$(scripts/fetch-node)
-  "$node" --version >/dev/null ||
-    fail 69 'the downloaded Node.js cannot run here: install libatomic (libatomic1 on Debian and Ubuntu), or Node.js 26 or newer'
-  mkdir -p node_modules/.bin
-  ln -sf "$node" node_modules/.bin/node
 }
 
 build_program() {

@@ -1,3 +1,4 @@
+import { parseHeader } from '../util/tar-header.ts';
 import { createHash, type Hash } from 'node:crypto';
 import * as v from 'valibot';
 import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
@@ -221,11 +222,6 @@ export function isArchiveHeader(block: Buffer): boolean {
     seconds >= 0 &&
     block.equals(buildTarHeader(MANIFEST_FILE, size, seconds))
   );
-}
-
-function parseHeader(block: Buffer): { size: number; seconds: number } {
-  const readOctal = (offset: number) => Number.parseInt(block.toString('latin1', offset, offset + 11), 8);
-  return { size: readOctal(124), seconds: readOctal(136) };
 }
 
 /**

@@ -1,6 +1,6 @@
-import { describeErrno } from '../platform/errors.ts';
+import { describeErrno, tryOrUndefined } from '../platform/errors.ts';
 import { readFileOrPipe } from '../platform/fs/read.ts';
-import { decodeText } from '../util/escape.ts';
+import { decodeFile } from '../util/input.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function readFlagFile(label: string, path: string, expectedFile: st
   const bytes = await readFileOrPipe(path).catch((error) => {
     throw createUsageError(`${describeErrno(error)}; specify the path of ${expectedFile}`);
   });
-  const decoded = decodeText(bytes);
-  if (!decoded.ok) throw createUsageError(`${decoded.problem}; save it as UTF-8`);
-  return decoded.text;
+  const text = tryOrUndefined(() => decodeFile(bytes, { fatal: true }).text);
+  if (text === undefined || text.includes('\0')) throw createUsageError('is not UTF-8 text; save it as UTF-8');
+  return text;
 }

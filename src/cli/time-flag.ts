@@ -4,8 +4,7 @@ import { printToStderr } from './output.ts';
 
 /** Parses the value of a time flag, and prints it in UTC so that the user can verify it. An invalid value exits with code 64. */
 export function readTimeFlag(flag: string, text: string, { allowDate = false } = {}): number {
-  const localOffsetAt = (timeMs: number) => -new Date(timeMs).getTimezoneOffset();
-  const parsed = parseTime(text, { localOffsetAt, allowDate });
+  const parsed = parseTime(text, { timeZone: Temporal.Now.timeZoneId(), allowDate });
   if (!parsed.ok)
     throw invalidFlagError(flag, text, {
       problem: `is not a valid time: ${parsed.problem}`,

@@ -1,4 +1,5 @@
 /** kubectl's global flags, and the spellings that kubectl accepts but commander does not. */
+import { quoteShellArgument } from '../util/escape.ts';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { Cluster } from '../operations/session.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
@@ -85,13 +86,11 @@ export function formatTargetFlags(
   { flags }: Pick<Target, 'flags'>,
   { namespace, context }: Pick<Cluster, 'namespace' | 'context'>,
 ): string {
-  const quote = (text: string) =>
-    /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
   return [`-n=${namespace}`, `--context=${context}`, ...flags]
     .flatMap((flag) => {
       const [, name, value] = /^(-n|--context|--kubeconfig|--cluster|--server)=(.+)$/s.exec(flag) ?? [];
       if (value === undefined) return [];
-      return `${name} ${quote(name === '--server' ? removeUserInfo(value) : value)}`;
+      return `${name} ${quoteShellArgument(name === '--server' ? removeUserInfo(value) : value)}`;
     })
     .join(' ');
 }

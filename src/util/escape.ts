@@ -106,17 +106,7 @@ export function formatColumns(
   );
 }
 
-/** The decoded text of a file, or the reason why it cannot be decoded, such as "contains a NUL byte". */
-export type DecodedText =
-  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problem: string };
-
-/** Decodes UTF-8, or UTF-16 with a byte order mark (BOM) as PowerShell writes it. The BOM is removed. */
-export function decodeText(bytes: Uint8Array): DecodedText {
-  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()] ?? 'utf-8';
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return text.includes('\0') ? { ok: false, problem: 'contains a NUL byte' } : { ok: true, text };
-  } catch {
-    return { ok: false, problem: `is not valid ${encoding.slice(0, 6).toUpperCase()} text` };
-  }
+/** Quotes text as a single POSIX shell argument, if it needs quoting. */
+export function quoteShellArgument(text: string): string {
+  return /^[A-Za-z0-9_/.:=,@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,6 +1,6 @@
 import type { Machine } from '../../src/config/machine.ts';
 import type { TlsStore } from '../../src/config/validation/tls/store-contents.ts';
-import type { Variables } from '../../src/util/input.ts';
+import { decodeFile, type Variables } from '../../src/util/input.ts';
 import type { Distribution, LoggingBackend } from '../../src/zookeeper/distribution.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
 
@@ -45,7 +45,7 @@ export function createFakeMachine(description: MachineDescription = {}): Machine
     readText: (path) => {
       const [text, problem] = [files[path], description.unreadable?.[path]];
       if (problem !== undefined) return { ok: false, problem, exists: true };
-      return text === undefined ? { ok: false, problem: 'does not exist' } : { ok: true, text };
+      return text === undefined ? { ok: false, problem: 'does not exist' } : decodeFile(Buffer.from(text));
     },
     findDomain: async () =>
       'domain' in description ? description.domain : 'zk-headless.default.svc.cluster.local',

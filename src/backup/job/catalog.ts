@@ -1,4 +1,5 @@
 /** Parses the backup job's description of the files in the backup storage. */
+import { parseHeader } from '../../util/tar-header.ts';
 import { type Manifest, parseManifest, TAR_BLOCK_BYTES } from '../archive.ts';
 
 export interface StoredArchive {
@@ -45,7 +46,7 @@ export function parseCatalog(text: string): Catalog | undefined {
 function identify(head: Buffer | undefined): StoredFile['content'] {
   if (head === undefined) return 'unreadable';
   if (head.length < TAR_BLOCK_BYTES) return 'stub';
-  const size = Number.parseInt(head.toString('latin1', 124, 135), 8);
+  const { size } = parseHeader(head);
   try {
     return parseManifest(head.subarray(TAR_BLOCK_BYTES, TAR_BLOCK_BYTES + size));
   } catch {

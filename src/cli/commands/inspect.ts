@@ -1,5 +1,5 @@
 import { getMaxRecordBytes, mayWriteOversizedClose } from '../../config/max-record-size.ts';
-import { quoteShellArgument } from '../../config/render/plan.ts';
+import { quoteShellArgument } from '../../util/escape.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
 import { getSystemProperty } from '../../config/validation/effective-values.ts';
 import { type PluginContext, parsePluginContext } from '../../health/ensemble/pod-states.ts';

@@ -1,5 +1,5 @@
 /** Implements `restore --members` and `recover`, which run the coordinator of `kubectl zk` through any exec command. */
-import { quoteShellArgument } from '../../config/render/plan.ts';
+import { quoteShellArgument } from '../../util/escape.ts';
 import { createCommandExecutor, formatMemberCommand } from '../../operations/io/command-executor.ts';
 import { isReadable } from '../../operations/io/files.ts';
 import { createWorkstation, watchSignals } from '../../operations/io/workstation.ts';

@@ -29,7 +29,8 @@ export function readJaasConfig(input: ValidationInput): JaasConfig {
   const ownFile = findOwnJaasFile(input);
   const file = ownFile && input.readText?.(ownFile.path);
   if (ownFile !== undefined && !file?.ok) return { text: '' };
-  const text = file?.ok ? file.text : renderJaasText(input.settings, input.ensemble);
+  // Java keeps a byte order mark.
+  const text = file?.ok ? String(file.bytes ?? file.text) : renderJaasText(input.settings, input.ensemble);
   const flags = listJvmArguments(input).map(({ argument }) => argument);
   const mayHaveAnyProperty =
     input.podFiles === undefined || flags.some((flag) => /^-(javaagent|Dpolicy\.expand)/.test(flag));

@@ -125,8 +125,7 @@ export function findIgnoredServerList({ variables, readText }: TranslationInput)
 export function parseZooCfg(file: FileText): Map<string, string> | string | undefined {
   if (!file.ok) return file.exists && file.problem;
   if (file.text.startsWith(RENDERED_FILE_HEADER)) return undefined;
-  // Windows editors may put a byte order mark before the first key.
-  const text = file.text.replace(/^\ufeff/, '');
+  const { text } = file;
   const keys = new Map(parseJavaProperties(text));
   keys.delete('');
   if (text.trim() === '') return 'is empty';

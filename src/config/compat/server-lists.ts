@@ -28,6 +28,8 @@ interface SearchInput {
 // These patterns match a variable name in upper case, with underscores as separators.
 const SERVER_LIST_NAME_PATTERN = /^(ZK|ZOO|ZOOKEEPER)_(SERVERS|ENSEMBLE)$/;
 const ZOO_CFG_TEXT_NAME_PATTERN = /^(ZOO_CFG_EXTRA|ZK_EXTRA_CONFIG)$/;
+/** The member count of a file with NUL bytes, such as UTF-16, which may list any number. */
+const NOT_TEXT = Number.POSITIVE_INFINITY;
 const MEMBER_COUNT_NAME_PATTERN = /^((ZK|ZOO|ZOOKEEPER)_REPLICAS?|SERVER_COUNT)$/;
 
 /**
@@ -57,7 +59,7 @@ export function checkUnusedServerLists(
   return findServerLists(input).map(({ sources, memberCount }) =>
     createFinding('ZK-DIALECT-013', {
       subject: sources[0] ?? '',
-      problem: `${memberCount === undefined ? 'it names a file that may list an ensemble, but cannot be read' : `it describes an ensemble of ${memberCount} members, but ${reason}`}, so this server would run on its own with separate data`,
+      problem: `${memberCount === undefined || memberCount === NOT_TEXT ? 'it names a file that may list an ensemble, but cannot be read as UTF-8 text' : `it describes an ensemble of ${memberCount} members, but ${reason}`}, so this server would run on its own with separate data`,
       remedy: `to run an ensemble, list its members in ZK_ENSEMBLE${replicas === undefined ? '' : ' instead of setting ZK_REPLICAS'}, or to run a single server, remove ${sources[0]?.startsWith('/') ? 'the server list from the file' : formatShortList(sources)}`,
     }),
   );
@@ -96,7 +98,7 @@ function countMembersInVariable(name: string, value: string, input: SearchInput)
   const patterns = [SERVER_LIST_NAME_PATTERN, ZOO_CFG_TEXT_NAME_PATTERN, MEMBER_COUNT_NAME_PATTERN];
   if (baseName !== name && patterns.some((pattern) => pattern.test(baseName))) {
     const file = input.readText(value);
-    if (file.ok) return countMembersInVariable(baseName, file.text, input);
+    if (file.ok) return file.text.includes('\0') ? NOT_TEXT : countMembersInVariable(baseName, file.text, input);
     return SERVER_LIST_NAME_PATTERN.test(baseName) ? undefined : 0;
   }
   if (SERVER_LIST_NAME_PATTERN.test(name)) return countListedMembers(value);
@@ -120,7 +122,7 @@ function findListsInFiles(input: SearchInput): ServerListSighting[] {
   return [...new Set(paths)].flatMap((path) => {
     const file = readText(path);
     if (!file.ok || parseZooCfg(file) === undefined) return [];
-    const entries = parseJavaProperties(removeEncodingMarks(file.text));
+    const entries = parseJavaProperties(file.text);
     const [, dynamicConfigPath] = entries.findLast(([key]) => /^dynamicConfigFile$/i.test(key)) ?? [];
     const memberCount = Math.max(
       countMembersInFile(path, input),
@@ -132,20 +134,16 @@ function findListsInFiles(input: SearchInput): ServerListSighting[] {
 
 function countMembersInFile(path: string | undefined, { readText }: SearchInput): number {
   const file = path === undefined ? undefined : readText(path);
-  const keys = file?.ok ? parseJavaProperties(removeEncodingMarks(file.text)).map(([key]) => key) : [];
+  if (file?.ok && file.text.includes('\0')) return NOT_TEXT;
+  const keys = file?.ok ? parseJavaProperties(file.text).map(([key]) => key) : [];
   return new Set(keys.filter((key) => /^server\.\d+$/i.test(key))).size;
 }
 
 /** Splits a list at every separator that an image uses, and leaves out comment lines. */
 function splitItems(text: string): string[] {
-  return removeEncodingMarks(text)
+  return text
     .replaceAll(/^[ \t]*#.*/gm, '')
     .split(/[\s,;"']+/);
-}
-
-/** Makes ASCII text readable that was saved with a byte order mark or as UTF-16. */
-function removeEncodingMarks(text: string): string {
-  return text.replaceAll('\0', '').replaceAll(/[\ufeff\ufffd]/g, '');
 }
 
 /** Matches `server.N=…` and `host:2888:3888`, but not a client address such as `host:2181`. */

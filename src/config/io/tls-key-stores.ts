@@ -1,6 +1,5 @@
-import { X509Certificate } from 'node:crypto';
-import { Socket } from 'node:net';
-import { createSecureContext, rootCertificates, TLSSocket } from 'node:tls';
+import crypto, { X509Certificate } from 'node:crypto';
+import { rootCertificates } from 'node:tls';
 import type { ProblemAndRemedy } from '../../findings/finding.ts';
 import { describeErrno } from '../../platform/errors.ts';
 import { readBytes } from '../../platform/fs/read.ts';
@@ -15,7 +14,6 @@ import {
 } from '../../platform/tls/certificates.ts';
 import { readJks } from '../../platform/tls/jks.ts';
 import type { TlsStore, TlsStoreRequest } from '../validation/tls/store-contents.ts';
-import { hasTrustedCertificate } from './pkcs12.ts';
 import { toFileProblem } from './tls-directory.ts';
 
 export { fetchServedCertificate } from '../../platform/tls/served-certificate.ts';
@@ -51,8 +49,8 @@ export function inspectTlsStore(request: TlsStoreRequest): TlsStore {
     caCertificates,
   );
   // Only the certificate for quorum TLS must be issued by a CA in the local trust store, because all members use that
-  // same trust store. Clients may trust a different CA. The chain in a PKCS#12 file cannot be verified, because Node.js
-  // exposes only its first certificate.
+  // same trust store. Clients may trust a different CA. The chain in a PKCS#12 file is not verified, because Node.js
+  // cannot tell its issuers from its trusted certificates.
   const isQuorumKeyStore = key === 'ssl.quorum.keyStore';
   const canVerifyChain = isQuorumKeyStore && trusted.length > 0 && caCertificates.length > 0;
   const untrustedIssuerProblem = {
@@ -113,28 +111,18 @@ interface OpenedStore {
   readonly opensKeys?: boolean | undefined;
   readonly chain?: readonly Buffer[] | undefined;
   readonly trusted?: readonly Buffer[] | undefined;
-  /** True if Java would load no entry at all from the store. */
-  readonly isEmptyForJava?: boolean;
 }
 
 function findStoreProblem(
   key: string,
-  { opens, opensKeys, chain, isEmptyForJava }: OpenedStore,
+  { opens, opensKeys, chain }: OpenedStore,
 ): ProblemAndRemedy | undefined {
   if (opens === false)
     return {
       problem: 'the store cannot be opened with the configured password',
       remedy: `correct ${key}.passwordPath or ${key}.password`,
     };
-  if (!key.endsWith('keyStore')) {
-    // An empty trust store is an error even if no client certificate is requested, because ZooKeeper fails to load it
-    // (X509Util.createTrustManager).
-    if (!isEmptyForJava) return undefined;
-    return {
-      problem: 'the store contains no certificate that is marked as trusted, so Java treats it as empty',
-      remedy: 'create the trust store with keytool -importcert instead of openssl pkcs12, or use a PEM file',
-    };
-  }
+  if (!key.endsWith('keyStore')) return undefined;
   if (chain?.length === 0)
     return {
       problem: 'the store contains no private key',
@@ -207,21 +195,24 @@ function findKeyFormatProblem(
   };
 }
 
+/** The types of Node.js do not have this function yet. */
+interface Pkcs12Api {
+  parsePKCS12(
+    bundle: Buffer,
+    options: { readonly passphrase: string },
+  ): { readonly privateKey: object | null; readonly certificate: X509Certificate | null };
+}
+
 /**
  * Opens a PKCS#12 file with its password. If the file uses a legacy encryption (RC2, 3DES), the result may be an empty
  * object: Java supports those, but OpenSSL 3 may not.
  */
 function openPkcs12(storeBytes: Buffer, passphrase: string): OpenedStore {
   try {
-    const secureContext = createSecureContext({ pfx: storeBytes, passphrase });
-    const socket = new TLSSocket(new Socket(), { isServer: true, secureContext });
-    const certificate = socket.getX509Certificate();
-    socket.destroy();
-    return { chain: certificate === undefined ? [] : [certificate.raw] };
+    const { privateKey, certificate } = (crypto as unknown as Pkcs12Api).parsePKCS12(storeBytes, { passphrase });
+    return { chain: privateKey === null || certificate === null ? [] : [certificate.raw] };
   } catch (error) {
     const errorMatches = (pattern: RegExp) => error instanceof Error && pattern.test(error.message);
-    if (errorMatches(/unable to load private key/i))
-      return { chain: [], isEmptyForJava: hasTrustedCertificate(storeBytes, passphrase) === false };
     // The password opens the store, but not the key in it.
     if (errorMatches(/bad decrypt|cipherfinal/i)) return { opensKeys: false };
     return errorMatches(/mac verify/i) ? { opens: false } : {};

@@ -1,4 +1,4 @@
-import { escapeControlChars } from '../../util/escape.ts';
+import { escapeControlChars, quoteShellArgument } from '../../util/escape.ts';
 import { formatMode } from '../../util/units.ts';
 import type { SaslUser } from '../../zookeeper/client-types.ts';
 import type { ConfigResolution } from '../resolve.ts';
@@ -9,7 +9,7 @@ import { type Settings, settingEntries } from '../settings/table.ts';
 import { formatBytes } from '../settings/types/numbers.ts';
 import { splitArguments } from '../validation/jvm/command-line.ts';
 import { maskConfigValue, maskJvmArguments } from './mask-values.ts';
-import { makePlan, type Plan, quoteShellArgument } from './plan.ts';
+import { makePlan, type Plan } from './plan.ts';
 import type { PlanInput } from './plan-input.ts';
 
 /** Builds the files and the Java command for display, in the same way as for a real startup but with secrets masked. */

@@ -1,3 +1,4 @@
+import { quoteShellArgument } from '../../util/escape.ts';
 import type { RenderedFile } from '../../util/rendered-file.ts';
 import { formatBytes } from '../settings/types/numbers.ts';
 import { renderJaasFile } from './jaas.ts';
@@ -68,11 +69,6 @@ function renderJavaEnv({ settings, heapBytes }: PlanInput): RenderedFile {
     `ZOO_LOG_DIR=${quoteShellArgument(settings.logDir)}`,
     `JVMFLAGS="-Xmx${heap} -Xms${heap} $JVMFLAGS"`,
   ]);
-}
-
-/** Quotes text as a single POSIX shell argument, if it needs quoting. */
-export function quoteShellArgument(text: string): string {
-  return /^[A-Za-z0-9_/.:=,@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /**

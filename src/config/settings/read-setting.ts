@@ -126,9 +126,9 @@ function readFromFile(
   });
   if (!file?.ok) return reportInvalidFile(`${path} ${file?.problem ?? 'was not read'}`);
   if (BINARY_CONTENT_PATTERN.test(file.text)) return reportInvalidFile(`${path} is not UTF-8 text`);
-  // Remove only the byte order mark and the final line breaks from a password file, because trimming spaces would
+  // Remove only the final line breaks from a password file, because trimming spaces would
   // silently change the password. The password parser reports leading and trailing spaces as an error.
-  const text = setting.secret === 'password' ? file.text.replace(/^\ufeff|[\r\n]+$/g, '') : file.text.trim();
+  const text = setting.secret === 'password' ? file.text.replace(/[\r\n]+$/, '') : file.text.trim();
   if (text.trim() === '') return setting.rejectsEmptyFile ? reportInvalidFile(`${path} is empty`) : {};
   return parseSetting(setting, { text, origin: { kind: 'file', label: `${fileVariable} ${path}` } });
 }

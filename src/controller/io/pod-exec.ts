@@ -1,7 +1,7 @@
 /** Runs a command in a pod through the API server's WebSocket (the protocol v4.channel.k8s.io). */
 import { isIPv6 } from 'node:net';
 import * as v from 'valibot';
-import WebSocket, { type ClientOptions } from 'ws';
+import WebSocket from 'ws';
 import { type ApiAccess, type ApiResponse, readResponse } from '../../platform/network/kubernetes-api.ts';
 import { parseJson } from '../../util/json.ts';
 
@@ -24,13 +24,12 @@ export function requestExec(
   path: string,
   signal: AbortSignal,
 ): Promise<ExecResponse> {
-  const { host, port = '443', headers, ...tlsOptions } = options;
+  const { host, port = '443', headers, ca } = options;
   const chunks = new Map<number | undefined, Buffer[]>(Object.values(Channel).map((id) => [id, []]));
   const read = (id: number) => Buffer.concat(chunks.get(id) ?? []);
   const parseStatus = () => v.safeParse(StatusSchema, parseJson(read(Channel.status).toString()));
   const socket = new WebSocket(`wss://${isIPv6(host) ? `[${host}]` : host}:${port}${path}`, PROTOCOL, {
-    // The types of ws misdeclare checkServerIdentity, which it passes on to Node unchanged.
-    ...(tlsOptions as unknown as ClientOptions),
+    ca,
     headers: { ...headers, accept: '*/*' },
     perMessageDeflate: false,
   });

@@ -12,7 +12,7 @@ import { type ConfigResolution, resolveConfig } from '../../config/resolve.ts';
 import { listSecretVariables, settingEntries } from '../../config/settings/table.ts';
 import type { VersionAssumption } from '../../config/sources.ts';
 import { type Finding, hasErrors } from '../../findings/finding.ts';
-import type { Variables } from '../../util/input.ts';
+import { decodeFile, type Variables } from '../../util/input.ts';
 import { DEFAULT_VERSION } from '../../zookeeper/version.ts';
 import { describePodAccess } from '../access/pod-access.ts';
 import { parseMemoryQuantity } from '../objects/yaml-value.ts';
@@ -179,7 +179,7 @@ export async function resolvePod(
           ...(file === undefined ? {} : { exists: true }),
         };
       if (file.secret) secrets.push(file.text);
-      return { ok: true, text: file.text };
+      return decodeFile(Buffer.from(file.text));
     },
     // A manifest shows which volumes are mounted, but not their contents.
     otherImageDirectoryInspector: {

@@ -1,5 +1,5 @@
 /** Implements `Executor` with the user's --exec command, such as `docker exec -i` or `ssh`. */
-import { quoteShellArgument } from '../../config/render/plan.ts';
+import { quoteShellArgument } from '../../util/escape.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import type { Executor } from '../session.ts';

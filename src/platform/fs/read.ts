@@ -12,7 +12,7 @@ import {
   type Stats,
   statSync,
 } from 'node:fs';
-import type { FileText } from '../../util/input.ts';
+import { decodeFile, type FileText } from '../../util/input.ts';
 import { formatSize } from '../../util/units.ts';
 import { describeErrno, errorCode, isNotFoundError, tryOrUndefined } from '../errors.ts';
 
@@ -51,7 +51,7 @@ export function readTextWithReason(path: string): FileText {
   try {
     if (lstatSync(path, { throwIfNoEntry: false }) === undefined)
       return { ok: false, problem: 'does not exist' };
-    return { ok: true, text: readText(path) };
+    return decodeFile(readBytes(path));
   } catch (error) {
     const problem = errorCode(error) === 'ENOENT' ? 'is a dangling symbolic link' : describeErrno(error);
     return { ok: false, problem, exists: true };

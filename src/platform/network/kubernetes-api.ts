@@ -1,9 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
-import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PeerCertificate } from 'node:tls';
 import type { Variables } from '../../util/input.ts';
 import { describeErrno, errorCode, tryOrUndefined } from '../errors.ts';
 import { readText, tryReadText } from '../fs/read.ts';
@@ -40,7 +38,7 @@ export function readApiAccess(
   if (host === undefined || credentials === undefined) return undefined;
   const [token, namespace = '', ca] = credentials;
   const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
-  return { namespace, options: { host, port, ca, headers, checkServerIdentity } };
+  return { namespace, options: { host, port, ca, headers } };
 }
 
 export type ApiAccess = NonNullable<ReturnType<typeof readApiAccess>>;
@@ -156,18 +154,4 @@ export async function readStatefulSetSize(
   } catch (error) {
     return { problem: errorCode(error) === 'ABORT_ERR' ? 'did not respond in time' : describeErrno(error) };
   }
-}
-
-/**
- * Verifies that the API server's certificate matches the host. For an IP address, OpenSSL's check is tried
- * first. The default check in Node 26.4 never matches an IPv6 address
- * (nodejs/node#64144).
- */
-function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
-  const { X509Certificate } = process.getBuiltinModule('node:crypto');
-  const matchesIpAddress =
-    isIP(host) !== 0 && new X509Certificate(certificate.raw).checkIP(host) !== undefined;
-  return matchesIpAddress
-    ? undefined
-    : process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate);
 }

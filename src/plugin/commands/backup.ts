@@ -1,3 +1,4 @@
+import { parseHeader } from '../../util/tar-header.ts';
 import * as v from 'valibot';
 import { getName } from '../../operations/cluster/resources.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
@@ -95,7 +96,7 @@ const TAR_BLOCK_BYTES = 512;
 async function readEndTime(archive: DataFile): Promise<number> {
   for await (const chunk of archive.read()) {
     const head = Buffer.from(chunk);
-    const size = Number.parseInt(head.toString('latin1', 124, 135), 8);
+    const { size } = parseHeader(head);
     const manifest = parseJson(head.toString('utf8', TAR_BLOCK_BYTES, TAR_BLOCK_BYTES + size));
     return v.is(v.object({ takenAt: v.string() }), manifest) ? Date.parse(manifest.takenAt) : Number.NaN;
   }

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
-import { quoteShellArgument } from '../../../src/config/render/plan.ts';
+import { quoteShellArgument } from '../../../src/util/escape.ts';
 import { canRunContainers, engine, eventually, image, runEngine } from '../../support/container-engine.ts';
 
 const composeTool = canRunContainers

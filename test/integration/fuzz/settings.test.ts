@@ -5,7 +5,7 @@ import { readEnvFile } from '../../../src/config/settings/env-file.ts';
 import { readSettings } from '../../../src/config/settings/read.ts';
 import { formatSettingValue } from '../../../src/config/settings/setting.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
-import { decodeText } from '../../../src/util/escape.ts';
+import { decodeFile } from '../../../src/util/input.ts';
 import { assertInvariant, fuzz, RUNS } from './harness.ts';
 import { bytesLike, textLike } from './inputs.ts';
 
@@ -92,9 +92,7 @@ describe('random env files', () => {
 
   it('reading a random env file never throws, never loses a setting, and never produces a message of 2,000 characters or more', async () => {
     const read = (bytes: Buffer) => {
-      const decoded = decodeText(bytes);
-      if (!decoded.ok) return;
-      const envFile = readEnvFile('zk.env', decoded.text);
+      const envFile = readEnvFile('zk.env', decodeFile(bytes).text);
       const { settings, findings } = readSettings({ variables: {}, envFile, files: new Map() });
       assertInvariant(Object.keys(settings).length === settingEntries.length);
       for (const { problem, remedy } of findings)

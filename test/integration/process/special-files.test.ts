@@ -97,13 +97,10 @@ describe('a file passed to --env-file or --manifest', () => {
 
   const utf16WithBom = Buffer.from('\ufeffZK_REPLICAS=5\nZK_TICK_TIME=1000\n', 'utf16le');
 
-  it.each([
-    ['UTF-8', Buffer.from(utf16WithBom.toString('utf16le'))],
-    ['UTF-16, as PowerShell writes it', utf16WithBom],
-    ['big-endian UTF-16', Buffer.from(utf16WithBom).swap16()],
-  ])('a file that starts with a byte order mark is read correctly (encoding: %s)', async (_, content) => {
-    const { stdout } = await runEntrypoint(['render', '--explain', '--env-file', writeInputFile(content)]);
-    expect(stdout).toMatch(/^ZK_REPLICAS +5/m);
+  it('UTF-8 with a byte order mark is read, and UTF-16 is refused with the fix', async () => {
+    const render = (content: Buffer) => runEntrypoint(['render', '--explain', '--env-file', writeInputFile(content)]);
+    expect((await render(Buffer.from(utf16WithBom.toString('utf16le')))).stdout).toMatch(/^ZK_REPLICAS +5/m);
+    expect(await render(utf16WithBom)).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('save it as UTF-8') });
   });
 
   const runShell = (line: string) => {

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ function createPathWith(program: string, output: string): string {
 describe.each(['demo', 'test'])('before it downloads anything, scripts/%s', (script) => {
   it.each([
     ['needs Linux, but runs on Darwin', () => createPathWith('uname', 'Darwin')],
-    ['Node.js v18.19.1 is too old', () => createPathWith('node', 'v18.19.1')],
+    ['Node.js v24.11.1 is too old', () => createPathWith('node', 'v24.11.1')],
     ['not installed: flock', () => createPathWithout('flock')],
   ])('says: %s', async (message, createPath) => {
     const cache = createTempDirectory();
@@ -27,19 +27,4 @@ describe.each(['demo', 'test'])('before it downloads anything, scripts/%s', (scr
     expect(result).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(message) });
     expect(readdirSync(cache)).toEqual([]);
   });
-});
-
-it('says what to install if the downloaded Node.js cannot run', async () => {
-  const cwd = createTempDirectory();
-  mkdirSync(join(cwd, 'scripts'));
-  writeFileSync(join(cwd, 'scripts/fetch-node'), '#!/bin/sh\necho /bin/false', { mode: 0o755 });
-  const library = join(import.meta.dirname, '../../../scripts/lib/set-up.sh');
-  const env = { PATH: createPathWith('node', 'undefined') };
-  const result = await execa('bash', ['-c', '. "$0"; repo=$PWD; link_node', library], {
-    cwd,
-    env,
-    reject: false,
-  });
-  expect(result).toMatchObject({ exitCode: 69, stderr: expect.stringContaining('libatomic1') });
-  expect(readdirSync(cwd)).toEqual(['scripts']);
 });

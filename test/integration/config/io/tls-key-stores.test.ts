@@ -159,12 +159,11 @@ const PKCS12 = { type: 'PKCS12', password: 'right' } as const;
 const PKCS12_TRUST_STORE = { ...PKCS12, key: 'ssl.trustStore' } as const;
 
 it.each(['AES-256-CBC', 'AES-128-CBC', 'NONE'])(
-  'a PKCS#12 file from "openssl pkcs12 -export -nokeys" is rejected both as a key store and as a trust store (encryption: %s)',
+  'a PKCS#12 file from "openssl pkcs12 -export -nokeys" is rejected as a key store (encryption: %s)',
   (encryption) => {
     const name = `no-keys-${encryption}.p12`;
     openssl(`pkcs12 -export -nokeys -certpbe ${encryption} -in ca.crt -out ${name} -passout pass:right`);
     expect(getProblem(name, PKCS12)).toContain('no private key');
-    expect(getProblem(name, PKCS12_TRUST_STORE)).toContain('no certificate that is marked as trusted');
   },
 );
 

@@ -1,3 +1,4 @@
+import { decodeFile } from '../../../../src/util/input.ts';
 import { describe, expect, it } from 'vitest';
 import { readSettings } from '../../../../src/config/settings/read.ts';
 import type { SettingKey } from '../../../../src/config/settings/table.ts';
@@ -154,7 +155,7 @@ describe('the sources of a setting', () => {
 
   it('the byte order mark and the final newline of a password file are removed, but other whitespace is kept', () => {
     const readPassword = (text: string) =>
-      read({ ZK_QUORUM_PASSWORD_FILE: '/p' }, { files: new Map([['/p', { ok: true as const, text }]]) });
+      read({ ZK_QUORUM_PASSWORD_FILE: '/p' }, { files: new Map([['/p', decodeFile(Buffer.from(text))]]) });
     expect(readPassword('\ufeffa long one 1\r\n').settings.quorumPassword).toBe('a long one 1');
     expect(readPassword('a long one 1 \n').findings).toHaveLength(1);
   });
