@@ -110,7 +110,9 @@ function checkFile(path: string, hasZooCfg: boolean, input: Input): CompatFindin
   const lostRules = findLostRules(path, [...assignments, ...script.unparsedLines].join('\n'), input);
   // The others have a warning already (readAdjacentFiles, checkIgnoredConfigFiles).
   const needsWarning = !hasZooCfg && !isNamedByFlag(path, input.variables) && path !== '/conf/java.env';
-  if (lostRules.length > 0 || !needsWarning || input.inspector.isMounted?.(path) === false) return lostRules;
+  // An image that is built on one of the others has its logging configuration, but none of them has this script.
+  const isOriginal = input.inspector.isMounted?.(path) === false && !path.endsWith('/zookeeper-env.sh');
+  if (lostRules.length > 0 || !needsWarning || isOriginal) return lostRules;
   return [
     {
       code: 'ZK-DIALECT-011',

@@ -112,7 +112,7 @@ async function resolveService(
         if (source === undefined || target === undefined) return undefined;
         const relativePath = path.slice(target.length);
         const file = context.read(`${source}${relativePath}`);
-        if (file.ok) return { text: file.text, secret: false };
+        if (file.ok) return { text: String(file.bytes ?? file.text), secret: false };
         const mountSource = context.read(source);
         // The file could not be read. If the source of the bind mount is missing too, the file's content is unknown.
         // The exception is a path in a subdirectory of the mount. That mount is usually a data directory that the first

@@ -42,7 +42,7 @@ function listFileMounts(
     const path = stringAt(document, kind, name, 'file');
     const content = stringAt(document, kind, name, 'content');
     const file = path === undefined ? undefined : read(interpolate(path, dotenv).value);
-    const text = file?.ok ? file.text : content && interpolate(content, dotenv).value;
+    const text = file?.ok ? String(file.bytes ?? file.text) : content && interpolate(content, dotenv).value;
     return {
       target: target.startsWith('/') ? target : `${isSecret ? '/run/secrets' : ''}/${target}`,
       file: text === undefined ? 'unavailable' : { text, secret: isSecret },

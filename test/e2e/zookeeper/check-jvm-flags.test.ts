@@ -150,8 +150,8 @@ describe('check, check --manifest, render and start', () => {
     const { local, manifest } = await predict(member, env, files);
     member.start({ env: { ...env, JVMFLAGS: `-Dlogback.configurationFile=${directory}/logback.xml` } });
     await waitForServingMembers(member);
-    for (const { output } of [...local, manifest])
-      expect(output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
+    // Only in the manifest is the file on a mount.
+    expect(manifest.output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
     for (const { output } of [...local, manifest, { output: member.readLog() }])
       expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*JVMFLAGS/);
     expect(member.readLog()).not.toMatch(/ZK-DIALECT-011 .*logback.xml/);
