@@ -50,7 +50,10 @@ interface ClassFile {
 
 function readJarClasses(zip: Buffer): ClassFile[] {
   const files = [...new ZipBuffer(zip)].filter(([name]) => name.endsWith('.class'));
-  return files.map(([name, entry]) => ({ name: name.slice(0, -'.class'.length), bytecode: entry.contentSync() }));
+  return files.map(([name, entry]) => ({
+    name: name.slice(0, -'.class'.length),
+    bytecode: entry.contentSync(),
+  }));
 }
 
 /**

@@ -65,7 +65,9 @@ export function listBundledPackages(
 
 /** Reads the pom.properties files that Maven stores in a jar. */
 function readMavenProperties(zip: Buffer): string[] {
-  const files = [...new ZipBuffer(zip)].filter(([name]) => /^META-INF\/maven\/.+\/pom\.properties$/.test(name));
+  const files = [...new ZipBuffer(zip)].filter(([name]) =>
+    /^META-INF\/maven\/.+\/pom\.properties$/.test(name),
+  );
   return files.map(([, entry]) => entry.contentSync().toString('latin1').replaceAll('\r', ''));
 }
 

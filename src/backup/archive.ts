@@ -1,4 +1,3 @@
-import { parseHeader } from '../util/tar-header.ts';
 import { createHash, type Hash } from 'node:crypto';
 import * as v from 'valibot';
 import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
@@ -7,6 +6,7 @@ import { HistorySchema } from '../storage/history.ts';
 import { TimelineSchema } from '../storage/timeline.ts';
 import { parseJson } from '../util/json.ts';
 import { CountSchema, listOf, TimestampSchema, textMatching } from '../util/schema.ts';
+import { parseHeader } from '../util/tar-header.ts';
 import { epochOfZxid, parseZxid } from '../zookeeper/zxid.ts';
 
 const TransactionPointSchema = v.object({ zxid: textMatching(/^[0-9a-f]{1,16}$/), time: TimestampSchema });

@@ -1,7 +1,7 @@
 import { describeErrno, tryOrUndefined } from '../platform/errors.ts';
 import { readFileOrPipe } from '../platform/fs/read.ts';
-import { decodeFile } from '../util/input.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { decodeFile } from '../util/input.ts';
 
 /**
  * Reads the text file that a flag refers to. If the file is unreadable or not text, the command exits with
@@ -16,6 +16,7 @@ export async function readFlagFile(label: string, path: string, expectedFile: st
     throw createUsageError(`${describeErrno(error)}; specify the path of ${expectedFile}`);
   });
   const text = tryOrUndefined(() => decodeFile(bytes, { fatal: true }).text);
-  if (text === undefined || text.includes('\0')) throw createUsageError('is not UTF-8 text; save it as UTF-8');
+  if (text === undefined || text.includes('\0'))
+    throw createUsageError('is not UTF-8 text; save it as UTF-8');
   return text;
 }

@@ -1,7 +1,8 @@
 /** kubectl's global flags, and the spellings that kubectl accepts but commander does not. */
-import { quoteShellArgument } from '../util/escape.ts';
+
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { Cluster } from '../operations/session.ts';
+import { quoteShellArgument } from '../util/escape.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 /** The flags from `kubectl options` that every call gets. They are accepted, but left out of the help. */

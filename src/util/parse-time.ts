@@ -26,19 +26,27 @@ export function parseTime(input: string, { timeZone, allowDate }: TimeOptions): 
   const isDateOnly = /^\d{4}-\d\d-\d\d$/.test(text);
   if (isDateOnly && !allowDate) return { ok: false, problem: 'it has no time of day' };
   const named = NAMED_MONTH_FORMATS.map((format) => format.exec(text)?.groups).find(Boolean);
-  const [, wallClock, zone] = RFC_3339.exec(isDateOnly ? `${text}T00:00Z` : named ? toRfc3339(named) : text) ?? [];
+  const [, wallClock, zone] =
+    RFC_3339.exec(isDateOnly ? `${text}T00:00Z` : named ? toRfc3339(named) : text) ?? [];
   if (wallClock === undefined) return { ok: false, problem: 'its format is ambiguous or not supported' };
   const offset = /^(z|utc|gmt)$/i.test(zone ?? '') ? '+00:00' : zone;
   if (offset !== undefined && !/^[+-]([01]\d|2[0-3])(:?[0-5]\d)?$/.test(offset))
-    return { ok: false, problem: `the time zone "${offset}" is ambiguous or invalid (use Z or an offset such as +01:00)` };
+    return {
+      ok: false,
+      problem: `the time zone "${offset}" is ambiguous or invalid (use Z or an offset such as +01:00)`,
+    };
   const effectiveZone = offset ?? timeZone;
   if (effectiveZone === undefined) return { ok: false, problem: 'it has no time zone' };
   let problem = 'that date or time does not exist';
   try {
     const time = Temporal.PlainDateTime.from(wallClock);
-    if (named !== undefined && named['weekday'] !== WEEKDAYS[time.dayOfWeek - 1]) return { ok: false, problem };
+    if (named !== undefined && named['weekday'] !== WEEKDAYS[time.dayOfWeek - 1])
+      return { ok: false, problem };
     problem = 'the local time zone skips or repeats that time, because of daylight saving time';
-    return { ok: true, timeMs: time.toZonedDateTime(effectiveZone, { disambiguation: 'reject' }).epochMilliseconds };
+    return {
+      ok: true,
+      timeMs: time.toZonedDateTime(effectiveZone, { disambiguation: 'reject' }).epochMilliseconds,
+    };
   } catch {
     return { ok: false, problem };
   }

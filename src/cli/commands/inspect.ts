@@ -1,5 +1,4 @@
 import { getMaxRecordBytes, mayWriteOversizedClose } from '../../config/max-record-size.ts';
-import { quoteShellArgument } from '../../util/escape.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
 import { getSystemProperty } from '../../config/validation/effective-values.ts';
 import { type PluginContext, parsePluginContext } from '../../health/ensemble/pod-states.ts';
@@ -9,7 +8,7 @@ import { type Coverage, formatContents } from '../../storage/contents/summary-te
 import type { SummaryOptions } from '../../storage/contents/tree-summary.ts';
 import { locateData } from '../../storage/io/locate-data.ts';
 import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
-import { escapeControlChars } from '../../util/escape.ts';
+import { escapeControlChars, quoteShellArgument } from '../../util/escape.ts';
 import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import { formatMemberFlags } from '../../util/platform-advice.ts';
 import type { FlagsOf } from '../definitions.ts';

@@ -1,5 +1,5 @@
 /** Implements `restore --members` and `recover`, which run the coordinator of `kubectl zk` through any exec command. */
-import { quoteShellArgument } from '../../util/escape.ts';
+
 import { createCommandExecutor, formatMemberCommand } from '../../operations/io/command-executor.ts';
 import { isReadable } from '../../operations/io/files.ts';
 import { createWorkstation, watchSignals } from '../../operations/io/workstation.ts';
@@ -16,6 +16,7 @@ import { rewordForMembers } from '../../operations/restore/reword.ts';
 import type { RestoreTarget } from '../../operations/restore/transaction.ts';
 import type { ExecSession } from '../../operations/session.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
+import { quoteShellArgument } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { listCopyCommands } from '../../util/platform-advice.ts';
 import { EXAMPLE_MEMBER_FLAGS, type FlagsOf } from '../definitions.ts';

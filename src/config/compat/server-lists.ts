@@ -98,7 +98,8 @@ function countMembersInVariable(name: string, value: string, input: SearchInput)
   const patterns = [SERVER_LIST_NAME_PATTERN, ZOO_CFG_TEXT_NAME_PATTERN, MEMBER_COUNT_NAME_PATTERN];
   if (baseName !== name && patterns.some((pattern) => pattern.test(baseName))) {
     const file = input.readText(value);
-    if (file.ok) return file.text.includes('\0') ? NOT_TEXT : countMembersInVariable(baseName, file.text, input);
+    if (file.ok)
+      return file.text.includes('\0') ? NOT_TEXT : countMembersInVariable(baseName, file.text, input);
     return SERVER_LIST_NAME_PATTERN.test(baseName) ? undefined : 0;
   }
   if (SERVER_LIST_NAME_PATTERN.test(name)) return countListedMembers(value);
@@ -141,9 +142,7 @@ function countMembersInFile(path: string | undefined, { readText }: SearchInput)
 
 /** Splits a list at every separator that an image uses, and leaves out comment lines. */
 function splitItems(text: string): string[] {
-  return text
-    .replaceAll(/^[ \t]*#.*/gm, '')
-    .split(/[\s,;"']+/);
+  return text.replaceAll(/^[ \t]*#.*/gm, '').split(/[\s,;"']+/);
 }
 
 /** Matches `server.N=…` and `host:2888:3888`, but not a client address such as `host:2181`. */

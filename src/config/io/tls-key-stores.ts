@@ -209,7 +209,9 @@ interface Pkcs12Api {
  */
 function openPkcs12(storeBytes: Buffer, passphrase: string): OpenedStore {
   try {
-    const { privateKey, certificate } = (crypto as unknown as Pkcs12Api).parsePKCS12(storeBytes, { passphrase });
+    const { privateKey, certificate } = (crypto as unknown as Pkcs12Api).parsePKCS12(storeBytes, {
+      passphrase,
+    });
     return { chain: privateKey === null || certificate === null ? [] : [certificate.raw] };
   } catch (error) {
     const errorMatches = (pattern: RegExp) => error instanceof Error && pattern.test(error.message);

@@ -1,4 +1,3 @@
-import { parseHeader } from '../../util/tar-header.ts';
 import * as v from 'valibot';
 import { getName } from '../../operations/cluster/resources.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
@@ -6,6 +5,7 @@ import { formatFlags, SCAN_TIMEOUT_MS } from '../../operations/member-command.ts
 import type { DataFile, Session } from '../../operations/session.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
+import { parseHeader } from '../../util/tar-header.ts';
 import { selectMember } from './member.ts';
 
 export interface BackupFlags {

@@ -98,9 +98,13 @@ describe('a file passed to --env-file or --manifest', () => {
   const utf16WithBom = Buffer.from('\ufeffZK_REPLICAS=5\nZK_TICK_TIME=1000\n', 'utf16le');
 
   it('UTF-8 with a byte order mark is read, and UTF-16 is refused with the fix', async () => {
-    const render = (content: Buffer) => runEntrypoint(['render', '--explain', '--env-file', writeInputFile(content)]);
+    const render = (content: Buffer) =>
+      runEntrypoint(['render', '--explain', '--env-file', writeInputFile(content)]);
     expect((await render(Buffer.from(utf16WithBom.toString('utf16le')))).stdout).toMatch(/^ZK_REPLICAS +5/m);
-    expect(await render(utf16WithBom)).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('save it as UTF-8') });
+    expect(await render(utf16WithBom)).toMatchObject({
+      exitCode: 64,
+      stderr: expect.stringContaining('save it as UTF-8'),
+    });
   });
 
   const runShell = (line: string) => {

@@ -1,9 +1,9 @@
-import { decodeFile } from '../../../../src/util/input.ts';
 import { describe, expect, it } from 'vitest';
 import { readSettings } from '../../../../src/config/settings/read.ts';
 import type { SettingKey } from '../../../../src/config/settings/table.ts';
 import { applyFindingPolicy } from '../../../../src/findings/store.ts';
 import type { Variables } from '../../../../src/util/input.ts';
+import { decodeFile } from '../../../../src/util/input.ts';
 import { parseVariables } from './variables.ts';
 
 const GIB = 1_073_741_824;
