@@ -12,7 +12,7 @@ import type { ZooCfgInput } from './render/entry.ts';
 import type { ExtensionChoice, PlanInput } from './render/plan-input.ts';
 
 /** The Java version that scripts/build-extension compiles for. */
-const MIN_JAVA_VERSION = 11;
+const MIN_JAVA_VERSION = 17;
 const CLASS_PATH_FLAG_PATTERN = /^(-cp|-classpath|--class-path|-Djava\.class\.path)(=|$)/;
 
 /** Matches the line that the extension's main class prints before it starts ZooKeeper without the extension. */

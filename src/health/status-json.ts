@@ -24,7 +24,7 @@ type UnsentKeys<Read, Sent, Key = never> = Read extends readonly (infer Item)[]
       ? Key
       : never;
 
-/** The extension logs a lapse of the leader's lease after this long (Lease.java). */
+/** The extension logs a lapse of the leader's lease after this long (LeaseKeeper.java). */
 const REPORTED_LAPSE_MS = 2_000;
 
 /**

@@ -19,7 +19,7 @@ export function useJavaProgram(name: string) {
     await java([
       ...classPath(),
       ...compiler,
-      join(import.meta.dirname, `../e2e/zookeeper/java/${name}.java`),
+      join(import.meta.dirname, `../e2e/zookeeper/java/${name.split('.').at(-1)}.java`),
     ]);
   });
   afterAll(() => rmSync(classes, { recursive: true, force: true }));

@@ -1,7 +1,6 @@
 /**
  * The Java extension asks before it lets ZooKeeper use an older snapshot, follow a leader or discard data
- * (Supervisor.java). Java 11 has no Unix sockets, so it writes the question to its stderr, and reads the answer from
- * its stdin.
+ * (Supervisor.java). It writes the question to its stderr, and reads the answer from its stdin.
  */
 
 /** The flag that makes the extension ask. */

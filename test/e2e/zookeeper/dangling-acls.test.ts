@@ -21,7 +21,7 @@ import { encodeOperations, encodeTree, op } from '../../support/transactions.ts'
 const SEEDS = 40;
 
 describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))('a snapshot that lacks ACLs', () => {
-  const run = useJavaProgram('FuzzySnapshots');
+  const run = useJavaProgram('database.FuzzySnapshots');
 
   it('loads with the right ACL on every znode, with the extension or after the repair', async () => {
     const root = createTempDirectory();

@@ -7,7 +7,7 @@ import { createEntrypointLaunch, getTestZooKeeperVersion, startMembers } from '.
 import { createTempDirectory } from '../../support/run-program.ts';
 
 describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's database", () => {
-  const runProgram = useJavaProgram('DatabaseScenarios');
+  const runProgram = useJavaProgram('database.DatabaseScenarios');
   const run = async (scenario: string, database = 'extended') => {
     const flags = ['-Xmx160m', '-XX:+UseG1GC', '-Dzkentrypoint.smallDataBytes=0'];
     return (await runProgram([scenario, database, createTempDirectory()], flags)).join();

@@ -199,7 +199,7 @@ describe.runIf(isSupported)('an extension that cannot be used', () => {
       (home: string) =>
         runInHome(
           home,
-          `mkdir zkentrypoint; echo invalid >zkentrypoint/TrackedDatabase.class; ${jarTool()} uf ${JAR} zkentrypoint
+          `mkdir -p zkentrypoint/database; echo invalid >zkentrypoint/database/TrackedDatabase.class; ${jarTool()} uf ${JAR} zkentrypoint
           sha256sum lib/zookeeper-3*.jar ${JAR} >extension/SHA256SUMS`,
         ),
     ],

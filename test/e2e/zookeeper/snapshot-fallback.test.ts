@@ -95,7 +95,7 @@ function listBrokenInstallations(): Record<string, string>[] {
     dereference: true,
     filter: (path) => !path.endsWith('.aot'),
   });
-  const script = `mkdir zkentrypoint; echo invalid >zkentrypoint/TrackedDatabase.class
+  const script = `mkdir -p zkentrypoint/database; echo invalid >zkentrypoint/database/TrackedDatabase.class
     '${getTestJavaHome()}/bin/java' -m jdk.jartool/sun.tools.jar.Main uf ${EXTENSION_JAR} zkentrypoint
     sha256sum lib/zookeeper-3*.jar ${EXTENSION_JAR} >extension/SHA256SUMS`;
   execFileSync('sh', ['-ec', script], { cwd: home });

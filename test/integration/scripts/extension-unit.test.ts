@@ -6,12 +6,20 @@ import { expect, it } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const hasMaven = spawnSync('mvn', ['--version']).status === 0;
 
-it.runIf(hasMaven)('the unit tests of the Java extension pass', async () => {
+async function runMaven(goal: string): Promise<string> {
   const flags = ['--batch-mode', '--no-transfer-progress', `-Dmaven.repo.local=${root}/.cache/maven`];
-  const { all } = await execa('mvn', [...flags, 'test'], {
+  const { all } = await execa('mvn', [...flags, goal], {
     cwd: `${root}/extension`,
     all: true,
     reject: false,
   });
-  expect(all).toMatch(/Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/);
+  return all;
+}
+
+it.runIf(hasMaven)('the Java extension is formatted', async () => {
+  expect(await runMaven('spotless:check')).toContain('BUILD SUCCESS');
+});
+
+it.runIf(hasMaven)('the unit tests of the Java extension pass', async () => {
+  expect(await runMaven('test')).toMatch(/Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/);
 });

@@ -37,7 +37,7 @@ describe('the Java extension', () => {
     [{ ZK_EXTENSION: 'false' }, {}, undefined],
     [{}, { release: '3.4.13' }, 'not tested with ZooKeeper 3.4.13'],
     [{}, { release: '3.11.0' }, 'not tested with ZooKeeper 3.11.0'],
-    [{}, { javaRelease: 'JAVA_VERSION="1.8.0_402"' }, 'needs Java 11'],
+    [{}, { javaRelease: 'JAVA_VERSION="11.0.25"' }, 'needs Java 17'],
     [{ JVMFLAGS: '--class-path=/opt/zookeeper/lib/*' }, {}, 'replaces the class path'],
   ])('is not used with %j on %j', async (variables, description, reason) => {
     const { args, isActive, note } = await resolve(variables, description);

@@ -1,4 +1,4 @@
-package zkentrypoint;
+package zkentrypoint.database;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -75,7 +75,7 @@ public final class DatabaseScenarios {
       }
     };
     peer.setTickTime(2_000);
-    database = isExtended ? new TrackedDatabase(files, peer) : new ZKDatabase(files);
+    database = isExtended ? new TrackedDatabase(files, peer, () -> {}) : new ZKDatabase(files);
     database.loadDataBase();
   }
 

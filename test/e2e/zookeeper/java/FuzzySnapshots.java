@@ -1,4 +1,4 @@
-package zkentrypoint;
+package zkentrypoint.database;
 
 import java.io.File;
 import java.io.IOException;

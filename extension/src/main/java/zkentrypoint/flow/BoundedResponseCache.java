@@ -15,44 +15,45 @@ import zkentrypoint.heap.HeapShare;
  * <p>Threads: any. Its monitor guards its fields.
  */
 public final class BoundedResponseCache extends ResponseCache {
-  /** The least recently used entry comes first. */
-  private final Map<String, Cached> entries = new LinkedHashMap<>(16, 0.75f, true);
-  private volatile long bytes;
+    /** The least recently used entry comes first. */
+    private final Map<String, Cached> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  public BoundedResponseCache(int maxEntries, String requestType) {
-    super(maxEntries, requestType);
-  }
+    private volatile long bytes;
 
-  public long getBytes() {
-    return bytes;
-  }
-
-  @Override
-  public synchronized void put(String path, byte[] data, Stat stat) {
-    Cached replaced = entries.put(path, new Cached(data, stat));
-    bytes += ArraySize.of(data.length) - (replaced == null ? 0 : ArraySize.of(replaced.data.length));
-    // A server has two of these caches.
-    long maxBytes = HeapShare.RESPONSE_CACHES.getLimitBytes() / 2;
-    Iterator<Cached> oldest = entries.values().iterator();
-    while (oldest.hasNext() && (bytes > maxBytes || entries.size() > getCacheSize())) {
-      bytes -= ArraySize.of(oldest.next().data.length);
-      oldest.remove();
+    public BoundedResponseCache(int maxEntries, String requestType) {
+        super(maxEntries, requestType);
     }
-  }
 
-  @Override
-  public synchronized byte[] get(String path, Stat stat) {
-    Cached entry = entries.get(path);
-    return entry != null && entry.stat.equals(stat) ? entry.data : null;
-  }
-
-  private static final class Cached {
-    final byte[] data;
-    final Stat stat;
-
-    Cached(byte[] data, Stat stat) {
-      this.data = data;
-      this.stat = stat;
+    public long getBytes() {
+        return bytes;
     }
-  }
+
+    @Override
+    public synchronized void put(String path, byte[] data, Stat stat) {
+        Cached replaced = entries.put(path, new Cached(data, stat));
+        bytes += ArraySize.of(data.length) - (replaced == null ? 0 : ArraySize.of(replaced.data.length));
+        // A server has two of these caches.
+        long maxBytes = HeapShare.RESPONSE_CACHES.getLimitBytes() / 2;
+        Iterator<Cached> oldest = entries.values().iterator();
+        while (oldest.hasNext() && (bytes > maxBytes || entries.size() > getCacheSize())) {
+            bytes -= ArraySize.of(oldest.next().data.length);
+            oldest.remove();
+        }
+    }
+
+    @Override
+    public synchronized byte[] get(String path, Stat stat) {
+        Cached entry = entries.get(path);
+        return entry != null && entry.stat.equals(stat) ? entry.data : null;
+    }
+
+    private static final class Cached {
+        final byte[] data;
+        final Stat stat;
+
+        Cached(byte[] data, Stat stat) {
+            this.data = data;
+            this.stat = stat;
+        }
+    }
 }

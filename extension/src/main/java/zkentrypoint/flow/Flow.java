@@ -13,163 +13,165 @@ import zkentrypoint.heap.HeapShare;
  * <p>Threads: one at a time calls {@link #receive} and {@link #end}. Any thread may call the other methods.
  */
 public final class Flow {
-  static final int EVENT_XID = -1;
-  static final Budget UPLOADS = createBudget(HeapShare.UPLOADS);
-  static final Budget REPLIES = createBudget(HeapShare.REPLIES);
-  static final Budget WRITES = createBudget(HeapShare.WRITES);
+    static final int EVENT_XID = -1;
+    static final Budget UPLOADS = createBudget(HeapShare.UPLOADS);
+    static final Budget REPLIES = createBudget(HeapShare.REPLIES);
+    static final Budget WRITES = createBudget(HeapShare.WRITES);
 
-  /** A longer request is an upload, which must be admitted before it is read. */
-  private static final int READ_AHEAD_BYTES = 4 << 10;
-  /** Once a client has left, Netty's epoll transport reads all that it has sent, whether or not that is wanted. */
-  private static final int MAX_UNWANTED_BYTES = 128 << 10;
+    /** A longer request is an upload, which must be admitted before it is read. */
+    private static final int READ_AHEAD_BYTES = 4 << 10;
+    /** Once a client has left, Netty's epoll transport reads all that it has sent, whether or not that is wanted. */
+    private static final int MAX_UNWANTED_BYTES = 128 << 10;
 
-  final Transport transport;
-  final Ledger ledger;
-  final InetSocketAddress client;
-  /** What the {@link FlowMonitor} has noticed. */
-  final FlowMonitor.Notes notes = new FlowMonitor.Notes();
+    final Transport transport;
+    final Ledger ledger;
+    final InetSocketAddress client;
+    /** What the {@link FlowMonitor} has noticed. */
+    final FlowMonitor.Notes notes = new FlowMonitor.Notes();
 
-  private final Input input = new Input(BinaryInputArchive.maxBuffer);
-  /** The request that is arriving, or waits to be admitted. */
-  private ByteBuffer next;
-  /** The estimate for that request, which must not change while it waits. */
-  private RequestCost nextCost;
-  private int unwantedBytes;
-  private volatile boolean wantsBytes = true;
-  private volatile boolean isHoldingRequests;
-  private volatile boolean isClosed;
+    private final Input input = new Input(BinaryInputArchive.maxBuffer);
+    /** The request that is arriving, or waits to be admitted. */
+    private ByteBuffer next;
+    /** The estimate for that request, which must not change while it waits. */
+    private RequestCost nextCost;
 
-  public Flow(Transport transport, InetSocketAddress client) {
-    this.transport = transport;
-    this.client = client;
-    ledger = new Ledger(UPLOADS, REPLIES, WRITES, transport::resume);
-    FlowMonitor.watch(this);
-  }
+    private int unwantedBytes;
+    private volatile boolean wantsBytes = true;
+    private volatile boolean isHoldingRequests;
+    private volatile boolean isClosed;
 
-  private static Budget createBudget(HeapShare share) {
-    Budget budget = new Budget(share::getLimitBytes);
-    share.track(budget::getTotalBytes);
-    return budget;
-  }
-
-  /** Submits as many requests as are admitted. The caller may reuse its buffer, and must then ask {@link #wantsBytes}. */
-  public void receive(ByteBuffer bytes) throws IOException {
-    if (isClosed || !bytes.hasRemaining()) return;
-    notes.hasReceived = true;
-    unwantedBytes = wantsBytes ? 0 : unwantedBytes + bytes.remaining();
-    if (unwantedBytes > MAX_UNWANTED_BYTES) throw new IOException("The client has left, and its requests are dropped");
-    input.borrow(bytes);
-    receive();
-  }
-
-  /** Continues with the requests that have been read. */
-  public void receive() throws IOException {
-    try {
-      isHoldingRequests = submitRequests();
-    } finally {
-      input.returnBuffer();
+    public Flow(Transport transport, InetSocketAddress client) {
+        this.transport = transport;
+        this.client = client;
+        ledger = new Ledger(UPLOADS, REPLIES, WRITES, transport::resume);
+        FlowMonitor.watch(this);
     }
-    // The requests of a slow reader are small beside their replies, and its pings among them show that it is alive.
-    wantsBytes = !isHoldingRequests || input.size() < READ_AHEAD_BYTES + ledger.getUnsentBytes() / 32;
-  }
 
-  /** Returns true if it has stopped at a request that must wait, and false if it needs more bytes. */
-  private boolean submitRequests() throws IOException {
-    while (!isClosed) {
-      if (next == null) {
-        int length = input.peekLength();
-        if (length < 0) return false;
-        if (length > READ_AHEAD_BYTES && !ledger.admitUpload(length)) return true;
-        next = input.beginRequest();
-      }
-      if (!input.fill(next)) return false;
-      if (transport.isThrottled()) return true;
-      if (WrongData.refuses(next, transport.getConnection())) {
-        abort();
+    private static Budget createBudget(HeapShare share) {
+        Budget budget = new Budget(share::getLimitBytes);
+        share.track(budget::getTotalBytes);
+        return budget;
+    }
+
+    /** Submits as many requests as are admitted. The caller may reuse its buffer, and must then ask {@link #wantsBytes}. */
+    public void receive(ByteBuffer bytes) throws IOException {
+        if (isClosed || !bytes.hasRemaining()) return;
+        notes.hasReceived = true;
+        unwantedBytes = wantsBytes ? 0 : unwantedBytes + bytes.remaining();
+        if (unwantedBytes > MAX_UNWANTED_BYTES)
+            throw new IOException("The client has left, and its requests are dropped");
+        input.borrow(bytes);
+        receive();
+    }
+
+    /** Continues with the requests that have been read. */
+    public void receive() throws IOException {
+        try {
+            isHoldingRequests = submitRequests();
+        } finally {
+            input.returnBuffer();
+        }
+        // The requests of a slow reader are small beside their replies, and its pings among them show that it is alive.
+        wantsBytes = !isHoldingRequests || input.size() < READ_AHEAD_BYTES + ledger.getUnsentBytes() / 32;
+    }
+
+    /** Returns true if it has stopped at a request that must wait, and false if it needs more bytes. */
+    private boolean submitRequests() throws IOException {
+        while (!isClosed) {
+            if (next == null) {
+                int length = input.peekLength();
+                if (length < 0) return false;
+                if (length > READ_AHEAD_BYTES && !ledger.admitUpload(length)) return true;
+                next = input.beginRequest();
+            }
+            if (!input.fill(next)) return false;
+            if (transport.isThrottled()) return true;
+            if (WrongData.refuses(next, transport.getConnection())) {
+                abort();
+                return false;
+            }
+            if (nextCost == null) nextCost = RequestCost.of(next, transport);
+            if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
+            submitNext();
+        }
         return false;
-      }
-      if (nextCost == null) nextCost = RequestCost.of(next, transport);
-      if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
-      submitNext();
     }
-    return false;
-  }
 
-  private void submitNext() throws IOException {
-    ByteBuffer request = next.flip();
-    Refusal refusal = nextCost.refusal;
-    next = null;
-    nextCost = null;
-    if (refusal != null) FlowLog.recordRefusal(this, refusal.reason);
-    transport.submit(refusal == null ? request : refusal.createStandIn(request.getInt(0)));
-  }
-
-  /**
-   * Handles the end of the input. As in plain ZooKeeper, the writes that have been read are still carried out, so a
-   * client need not wait for the reply when it closes its session.
-   */
-  public void end() throws IOException {
-    if (isClosed) return;
-    close();
-    while (true) {
-      if (next == null) {
-        int length = input.peekLength();
-        if (length < 0 || !input.hasWholeRequest(length)) return;
-        next = input.beginRequest();
-      }
-      if (!input.fill(next)) return;
-      if (RequestCost.isRead(next)) {
+    private void submitNext() throws IOException {
+        ByteBuffer request = next.flip();
+        Refusal refusal = nextCost.refusal;
         next = null;
-      } else {
-        nextCost = RequestCost.of(next, transport);
-        submitNext();
-      }
+        nextCost = null;
+        if (refusal != null) FlowLog.recordRefusal(this, refusal.reason);
+        transport.submit(refusal == null ? request : refusal.createStandIn(request.getInt(0)));
     }
-  }
 
-  public boolean wantsBytes() {
-    return wantsBytes;
-  }
+    /**
+     * Handles the end of the input. As in plain ZooKeeper, the writes that have been read are still carried out, so a
+     * client need not wait for the reply when it closes its session.
+     */
+    public void end() throws IOException {
+        if (isClosed) return;
+        close();
+        while (true) {
+            if (next == null) {
+                int length = input.peekLength();
+                if (length < 0 || !input.hasWholeRequest(length)) return;
+                next = input.beginRequest();
+            }
+            if (!input.fill(next)) return;
+            if (RequestCost.isRead(next)) {
+                next = null;
+            } else {
+                nextCost = RequestCost.of(next, transport);
+                submitNext();
+            }
+        }
+    }
 
-  /** Checks whether more replies will follow soon. */
-  public boolean expectsReplies() {
-    return ledger.hasRequests();
-  }
+    public boolean wantsBytes() {
+        return wantsBytes;
+    }
 
-  /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
-  public void recordQueued(int xid, int length, byte[] body) {
-    ledger.recordQueued(xid, length, length > Ledger.OVERHEAD_BYTES ? body : null);
-    if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
-  }
+    /** Checks whether more replies will follow soon. */
+    public boolean expectsReplies() {
+        return ledger.hasRequests();
+    }
 
-  public void recordSent(int length) {
-    if (length == 0) return;
-    notes.hasSent = true;
-    ledger.recordSent(length);
-  }
+    /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
+    public void recordQueued(int xid, int length, byte[] body) {
+        ledger.recordQueued(xid, length, length > Ledger.OVERHEAD_BYTES ? body : null);
+        if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
+    }
 
-  /** Releases what the connection holds. Calling it again does no harm. */
-  public void close() {
-    isClosed = true;
-    ledger.close();
-  }
+    public void recordSent(int length) {
+        if (length == 0) return;
+        notes.hasSent = true;
+        ledger.recordSent(length);
+    }
 
-  /** Closes the connection without sending the remaining replies. */
-  void abort() {
-    close();
-    transport.abort();
-  }
+    /** Releases what the connection holds. Calling it again does no harm. */
+    public void close() {
+        isClosed = true;
+        ledger.close();
+    }
 
-  public boolean isClosed() {
-    return isClosed;
-  }
+    /** Closes the connection without sending the remaining replies. */
+    void abort() {
+        close();
+        transport.abort();
+    }
 
-  /** Checks whether the client's pings may be stuck behind requests that wait. */
-  boolean isHoldingRequests() {
-    return isHoldingRequests;
-  }
+    public boolean isClosed() {
+        return isClosed;
+    }
 
-  boolean awaitsRestOfUpload() {
-    return !isHoldingRequests && ledger.upload.getBytes() > 0;
-  }
+    /** Checks whether the client's pings may be stuck behind requests that wait. */
+    boolean isHoldingRequests() {
+        return isHoldingRequests;
+    }
+
+    boolean awaitsRestOfUpload() {
+        return !isHoldingRequests && ledger.upload.getBytes() > 0;
+    }
 }

@@ -28,203 +28,210 @@ import zkentrypoint.heap.HeapShare;
  * <p>Threads: one of its own, which never waits for a client.
  */
 public final class FlowMonitor {
-  private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
-  private static final int STEP_MS = 250;
-  private static final int PING_XID = -2;
-  /** How long a client with a very long session timeout, or none, may keep memory for which others wait. */
-  private static final int MAX_STALL_MS = 30_000;
-  /** A client is named once it has been slowed down for this long, and then at most once in each period. */
-  private static final int REPORTED_DELAY_MS = 500;
-  private static final int REPORT_PERIOD_MS = 60_000;
-  /** ZooKeeper is assumed to have finished the requests of a closed connection after this time. */
-  private static final int CLOSED_MS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
+    private static final int STEP_MS = 250;
+    private static final int PING_XID = -2;
+    /** How long a client with a very long session timeout, or none, may keep memory for which others wait. */
+    private static final int MAX_STALL_MS = 30_000;
+    /** A client is named once it has been slowed down for this long, and then at most once in each period. */
+    private static final int REPORTED_DELAY_MS = 500;
 
-  private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
-  private static final AtomicBoolean IS_ENDING_OVERFLOW = new AtomicBoolean();
-  private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
-    Thread thread = new Thread(task, "FlowMonitor");
-    thread.setDaemon(true);
-    return thread;
-  });
+    private static final int REPORT_PERIOD_MS = 60_000;
+    /** ZooKeeper is assumed to have finished the requests of a closed connection after this time. */
+    private static final int CLOSED_MS = 500;
 
-  static {
-    FlowLog.load();
-    THREAD.scheduleWithFixedDelay(() -> runLogged(FlowMonitor::step), STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
-  }
-
-  /** The connection's threads set the two flags, and `top` reads the total. The rest belongs to the monitor. */
-  static final class Notes {
-    volatile boolean hasSent;
-    volatile boolean hasReceived;
-    private volatile long slowedMs;
-    private int recentlySlowedMs;
-    private int periodMs;
-    private long silentMs;
-    private long notReadingMs;
-    private long notSendingMs;
-    private int closedMs;
-  }
-
-  private interface Task {
-    void run() throws IOException;
-  }
-
-  private FlowMonitor() {}
-
-  static void watch(Flow flow) {
-    FLOWS.add(flow);
-  }
-
-  public static int countConnections() {
-    return FLOWS.size();
-  }
-
-  /** Returns for how long each connection has been slowed down in total. */
-  public static Map<ServerCnxn, Long> listSlowedMs() {
-    Map<ServerCnxn, Long> result = new IdentityHashMap<>();
-    for (Flow flow : FLOWS) {
-      result.put(flow.transport.getConnection(), flow.notes.slowedMs);
-    }
-    return result;
-  }
-
-  private static void runLogged(Task task) {
-    try {
-      task.run();
-    } catch (IOException | RuntimeException error) {
-      LOG.warn("Cannot check the connection of a client", error);
-    }
-  }
-
-  private static void step() {
-    for (Flow flow : FLOWS) {
-      runLogged(() -> check(flow));
-    }
-    reclaim(Flow.UPLOADS, ledger -> ledger.upload.getBytes());
-    reclaim(Flow.REPLIES, Ledger::getUnsentBytes);
-    // A limit also grows when the data or another share shrinks.
-    Flow.WRITES.serveWaiting();
-    checkOverflow();
-  }
-
-  private static void check(Flow flow) throws IOException {
-    Notes notes = flow.notes;
-    if (flow.isClosed()) {
-      notes.closedMs += STEP_MS;
-      if (notes.closedMs < CLOSED_MS && flow.ledger.hasRequests()) return;
-      flow.ledger.releaseWrites();
-      FLOWS.remove(flow);
-      return;
-    }
-    boolean hasSent = notes.hasSent;
-    boolean hasReceived = notes.hasReceived;
-    if (hasSent) notes.hasSent = false;
-    if (hasReceived) notes.hasReceived = false;
-    notes.silentMs = hasSent ? 0 : notes.silentMs + STEP_MS;
-    notes.notReadingMs = hasSent || flow.ledger.getUnsentBytes() == 0 ? 0 : notes.notReadingMs + STEP_MS;
-    notes.notSendingMs = hasReceived || !flow.awaitsRestOfUpload() ? 0 : notes.notSendingMs + STEP_MS;
-    if (flow.isHoldingRequests()) {
-      // While nothing is read from the client, it counts as alive unless it has stopped reading too.
-      if (hasReceived || (!flow.wantsBytes() && notes.notReadingMs == 0)) touch(flow.transport);
-      answerStuckPing(flow);
-      flow.transport.resume();
-    }
-    checkDelay(flow);
-    // Netty closes the connection of an ended session only after its replies, for which it would wait forever.
-    if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) flow.abort();
-  }
-
-  private static void touch(Transport transport) {
-    transport.keepOpen();
-    ZooKeeperServer server = transport.getServer();
-    long sessionId = transport.getConnection().getSessionId();
-    // A throttled connection may have named a session that is not its own.
-    if (server == null || !server.isRunning() || sessionId == 0 || transport.isThrottled()) return;
-    server.getSessionTracker().touchSession(sessionId, transport.getSessionTimeoutMs());
-  }
-
-  /**
-   * A client that waits only for other clients would hear nothing and leave, because its pings are stuck behind its
-   * request. It gets the reply to a ping instead. kazoo pings after a third of its timeout, and leaves at its next ping.
-   */
-  private static void answerStuckPing(Flow flow) throws IOException {
-    Ledger ledger = flow.ledger;
-    if (flow.notes.silentMs < flow.transport.getSessionTimeoutMs() / 6) return;
-    if (!ledger.isSlowed() || ledger.hasRequests() || ledger.getUnsentBytes() > 0) return;
-    flow.notes.silentMs = 0;
-    flow.transport.getConnection().sendResponse(new ReplyHeader(PING_XID, 0, 0), null, "response");
-  }
-
-  private static void checkDelay(Flow flow) {
-    Notes notes = flow.notes;
-    if (notes.recentlySlowedMs > 0) notes.periodMs += STEP_MS;
-    if (notes.periodMs >= REPORT_PERIOD_MS) {
-      notes.periodMs = 0;
-      notes.recentlySlowedMs = 0;
-    }
-    if (!flow.ledger.isSlowed()) return;
-    FlowLog.countSlowedMs(STEP_MS);
-    notes.slowedMs += STEP_MS;
-    notes.recentlySlowedMs += STEP_MS;
-    if (notes.recentlySlowedMs != REPORTED_DELAY_MS) return;
-    String holdings = flow.ledger.replies.isSlowed() ? "unsent replies" : "large requests";
-    long heldBytes = flow.ledger.replies.isSlowed() ? flow.ledger.replies.getBytes() : flow.ledger.writes.getBytes();
-    FlowLog.recordSlowing(flow, holdings + " fill their share of the heap, of which it holds " + (heldBytes >> 20) + " MiB");
-  }
-
-  /** Disconnects stalled clients for as long as others wait for the budget. */
-  private static void reclaim(Budget budget, ToLongFunction<Ledger> heldBytes) {
-    if (budget.serveWaiting()) return;
-    for (Flow flow : listLargestHolders(heldBytes)) {
-      if (budget.serveWaiting()) return;
-      if (flow.notes.notReadingMs > getStallLimitMs(flow)) {
-        disconnect(flow, "it has read no reply for " + flow.notes.notReadingMs / 1_000 + " s, and others need the memory");
-      } else if (flow.notes.notSendingMs > getStallLimitMs(flow) && budget == Flow.UPLOADS) {
-        disconnect(flow, "it has not sent the rest of a request, and others need the memory");
-      }
-    }
-  }
-
-  /** On a congested link, a healthy client can stall for many seconds. A Java client itself gives up after this long. */
-  private static int getStallLimitMs(Flow flow) {
-    int timeoutMs = flow.transport.getSessionTimeoutMs();
-    return timeoutMs > 0 ? Math.min(MAX_STALL_MS, timeoutMs / 3 * 2) : MAX_STALL_MS;
-  }
-
-  /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
-  static void checkOverflow() {
-    if (Flow.REPLIES.getTotalBytes() <= HeapShare.REPLIES.getOverflowBytes()) return;
-    if (!IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
-    THREAD.execute(() -> {
-      runLogged(FlowMonitor::endOverflow);
-      IS_ENDING_OVERFLOW.set(false);
+    private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
+    private static final AtomicBoolean IS_ENDING_OVERFLOW = new AtomicBoolean();
+    private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "FlowMonitor");
+        thread.setDaemon(true);
+        return thread;
     });
-  }
 
-  private static void endOverflow() {
-    List<Flow> holders = listLargestHolders(Ledger::getUnsentBytes);
-    long unsentBytes = holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
-    for (Flow flow : holders) {
-      if (unsentBytes <= HeapShare.REPLIES.getOverflowBytes()) return;
-      unsentBytes -= flow.ledger.getUnsentBytes();
-      disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
+    static {
+        FlowLog.load();
+        THREAD.scheduleWithFixedDelay(() -> runLogged(FlowMonitor::step), STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
     }
-  }
 
-  /** Lists the connections that hold more than their allowance, the largest first. */
-  private static List<Flow> listLargestHolders(ToLongFunction<Ledger> heldBytes) {
-    // The sizes must not change during the sort.
-    List<Map.Entry<Flow, Long>> holders = new ArrayList<>();
-    for (Flow flow : FLOWS) {
-      long bytes = heldBytes.applyAsLong(flow.ledger);
-      if (bytes > Budget.ALLOWANCE_BYTES) holders.add(Map.entry(flow, bytes));
+    /** The connection's threads set the two flags, and `top` reads the total. The rest belongs to the monitor. */
+    static final class Notes {
+        volatile boolean hasSent;
+        volatile boolean hasReceived;
+        private volatile long slowedMs;
+        private int recentlySlowedMs;
+        private int periodMs;
+        private long silentMs;
+        private long notReadingMs;
+        private long notSendingMs;
+        private int closedMs;
     }
-    holders.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
-    return holders.stream().map(Map.Entry::getKey).collect(Collectors.toList());
-  }
 
-  private static void disconnect(Flow flow, String reason) {
-    FlowLog.recordDisconnect(flow, reason);
-    flow.abort();
-  }
+    private interface Task {
+        void run() throws IOException;
+    }
+
+    private FlowMonitor() {}
+
+    static void watch(Flow flow) {
+        FLOWS.add(flow);
+    }
+
+    public static int countConnections() {
+        return FLOWS.size();
+    }
+
+    /** Returns for how long each connection has been slowed down in total. */
+    public static Map<ServerCnxn, Long> listSlowedMs() {
+        Map<ServerCnxn, Long> result = new IdentityHashMap<>();
+        for (Flow flow : FLOWS) {
+            result.put(flow.transport.getConnection(), flow.notes.slowedMs);
+        }
+        return result;
+    }
+
+    private static void runLogged(Task task) {
+        try {
+            task.run();
+        } catch (IOException | RuntimeException error) {
+            LOG.warn("Cannot check the connection of a client", error);
+        }
+    }
+
+    private static void step() {
+        for (Flow flow : FLOWS) {
+            runLogged(() -> check(flow));
+        }
+        reclaim(Flow.UPLOADS, ledger -> ledger.upload.getBytes());
+        reclaim(Flow.REPLIES, Ledger::getUnsentBytes);
+        // A limit also grows when the data or another share shrinks.
+        Flow.WRITES.serveWaiting();
+        checkOverflow();
+    }
+
+    private static void check(Flow flow) throws IOException {
+        Notes notes = flow.notes;
+        if (flow.isClosed()) {
+            notes.closedMs += STEP_MS;
+            if (notes.closedMs < CLOSED_MS && flow.ledger.hasRequests()) return;
+            flow.ledger.releaseWrites();
+            FLOWS.remove(flow);
+            return;
+        }
+        boolean hasSent = notes.hasSent;
+        boolean hasReceived = notes.hasReceived;
+        if (hasSent) notes.hasSent = false;
+        if (hasReceived) notes.hasReceived = false;
+        notes.silentMs = hasSent ? 0 : notes.silentMs + STEP_MS;
+        notes.notReadingMs = hasSent || flow.ledger.getUnsentBytes() == 0 ? 0 : notes.notReadingMs + STEP_MS;
+        notes.notSendingMs = hasReceived || !flow.awaitsRestOfUpload() ? 0 : notes.notSendingMs + STEP_MS;
+        if (flow.isHoldingRequests()) {
+            // While nothing is read from the client, it counts as alive unless it has stopped reading too.
+            if (hasReceived || (!flow.wantsBytes() && notes.notReadingMs == 0)) touch(flow.transport);
+            answerStuckPing(flow);
+            flow.transport.resume();
+        }
+        checkDelay(flow);
+        // Netty closes the connection of an ended session only after its replies, for which it would wait forever.
+        if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) flow.abort();
+    }
+
+    private static void touch(Transport transport) {
+        transport.keepOpen();
+        ZooKeeperServer server = transport.getServer();
+        long sessionId = transport.getConnection().getSessionId();
+        // A throttled connection may have named a session that is not its own.
+        if (server == null || !server.isRunning() || sessionId == 0 || transport.isThrottled()) return;
+        server.getSessionTracker().touchSession(sessionId, transport.getSessionTimeoutMs());
+    }
+
+    /**
+     * A client that waits only for other clients would hear nothing and leave, because its pings are stuck behind its
+     * request. It gets the reply to a ping instead. kazoo pings after a third of its timeout, and leaves at its next ping.
+     */
+    private static void answerStuckPing(Flow flow) throws IOException {
+        Ledger ledger = flow.ledger;
+        if (flow.notes.silentMs < flow.transport.getSessionTimeoutMs() / 6) return;
+        if (!ledger.isSlowed() || ledger.hasRequests() || ledger.getUnsentBytes() > 0) return;
+        flow.notes.silentMs = 0;
+        flow.transport.getConnection().sendResponse(new ReplyHeader(PING_XID, 0, 0), null, "response");
+    }
+
+    private static void checkDelay(Flow flow) {
+        Notes notes = flow.notes;
+        if (notes.recentlySlowedMs > 0) notes.periodMs += STEP_MS;
+        if (notes.periodMs >= REPORT_PERIOD_MS) {
+            notes.periodMs = 0;
+            notes.recentlySlowedMs = 0;
+        }
+        if (!flow.ledger.isSlowed()) return;
+        FlowLog.countSlowedMs(STEP_MS);
+        notes.slowedMs += STEP_MS;
+        notes.recentlySlowedMs += STEP_MS;
+        if (notes.recentlySlowedMs != REPORTED_DELAY_MS) return;
+        String holdings = flow.ledger.replies.isSlowed() ? "unsent replies" : "large requests";
+        long heldBytes =
+                flow.ledger.replies.isSlowed() ? flow.ledger.replies.getBytes() : flow.ledger.writes.getBytes();
+        FlowLog.recordSlowing(
+                flow, holdings + " fill their share of the heap, of which it holds " + (heldBytes >> 20) + " MiB");
+    }
+
+    /** Disconnects stalled clients for as long as others wait for the budget. */
+    private static void reclaim(Budget budget, ToLongFunction<Ledger> heldBytes) {
+        if (budget.serveWaiting()) return;
+        for (Flow flow : listLargestHolders(heldBytes)) {
+            if (budget.serveWaiting()) return;
+            if (flow.notes.notReadingMs > getStallLimitMs(flow)) {
+                disconnect(
+                        flow,
+                        "it has read no reply for " + flow.notes.notReadingMs / 1_000
+                                + " s, and others need the memory");
+            } else if (flow.notes.notSendingMs > getStallLimitMs(flow) && budget == Flow.UPLOADS) {
+                disconnect(flow, "it has not sent the rest of a request, and others need the memory");
+            }
+        }
+    }
+
+    /** On a congested link, a healthy client can stall for many seconds. A Java client itself gives up after this long. */
+    private static int getStallLimitMs(Flow flow) {
+        int timeoutMs = flow.transport.getSessionTimeoutMs();
+        return timeoutMs > 0 ? Math.min(MAX_STALL_MS, timeoutMs / 3 * 2) : MAX_STALL_MS;
+    }
+
+    /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
+    static void checkOverflow() {
+        if (Flow.REPLIES.getTotalBytes() <= HeapShare.REPLIES.getOverflowBytes()) return;
+        if (!IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
+        THREAD.execute(() -> {
+            runLogged(FlowMonitor::endOverflow);
+            IS_ENDING_OVERFLOW.set(false);
+        });
+    }
+
+    private static void endOverflow() {
+        List<Flow> holders = listLargestHolders(Ledger::getUnsentBytes);
+        long unsentBytes =
+                holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
+        for (Flow flow : holders) {
+            if (unsentBytes <= HeapShare.REPLIES.getOverflowBytes()) return;
+            unsentBytes -= flow.ledger.getUnsentBytes();
+            disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
+        }
+    }
+
+    /** Lists the connections that hold more than their allowance, the largest first. */
+    private static List<Flow> listLargestHolders(ToLongFunction<Ledger> heldBytes) {
+        // The sizes must not change during the sort.
+        List<Map.Entry<Flow, Long>> holders = new ArrayList<>();
+        for (Flow flow : FLOWS) {
+            long bytes = heldBytes.applyAsLong(flow.ledger);
+            if (bytes > Budget.ALLOWANCE_BYTES) holders.add(Map.entry(flow, bytes));
+        }
+        holders.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
+        return holders.stream().map(Map.Entry::getKey).collect(Collectors.toList());
+    }
+
+    private static void disconnect(Flow flow, String reason) {
+        FlowLog.recordDisconnect(flow, reason);
+        flow.abort();
+    }
 }

@@ -9,75 +9,76 @@ import java.nio.ByteBuffer;
  * <p>Threads: one at a time.
  */
 final class Input {
-  private static final int LENGTH_BYTES = Integer.BYTES;
-  /** The xid and the type. */
-  private static final int MIN_REQUEST_BYTES = 2 * Integer.BYTES;
-  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+    private static final int LENGTH_BYTES = Integer.BYTES;
+    /** The xid and the type. */
+    private static final int MIN_REQUEST_BYTES = 2 * Integer.BYTES;
 
-  private final int maxRequestBytes;
-  private ByteBuffer bytes = NO_BYTES;
-  private boolean isBorrowed;
+    private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
-  Input(int maxRequestBytes) {
-    this.maxRequestBytes = maxRequestBytes;
-  }
+    private final int maxRequestBytes;
+    private ByteBuffer bytes = NO_BYTES;
+    private boolean isBorrowed;
 
-  /** Adds bytes, if possible without a copy. Call {@link #returnBuffer} before their buffer is used again. */
-  void borrow(ByteBuffer more) {
-    if (!bytes.hasRemaining()) {
-      bytes = more;
-      isBorrowed = true;
-      return;
+    Input(int maxRequestBytes) {
+        this.maxRequestBytes = maxRequestBytes;
     }
-    int count = more.remaining();
-    if (bytes.capacity() - bytes.limit() < count) bytes = copy(2 * bytes.remaining() + count);
-    int end = bytes.limit();
-    bytes.limit(end + count).duplicate().position(end).put(more);
-  }
 
-  void returnBuffer() {
-    if (!bytes.hasRemaining()) {
-      bytes = NO_BYTES;
-    } else if (isBorrowed) {
-      bytes = copy(bytes.remaining());
+    /** Adds bytes, if possible without a copy. Call {@link #returnBuffer} before their buffer is used again. */
+    void borrow(ByteBuffer more) {
+        if (!bytes.hasRemaining()) {
+            bytes = more;
+            isBorrowed = true;
+            return;
+        }
+        int count = more.remaining();
+        if (bytes.capacity() - bytes.limit() < count) bytes = copy(2 * bytes.remaining() + count);
+        int end = bytes.limit();
+        bytes.limit(end + count).duplicate().position(end).put(more);
     }
-    isBorrowed = false;
-  }
 
-  private ByteBuffer copy(int capacity) {
-    return ByteBuffer.allocate(capacity).put(bytes).flip();
-  }
-
-  int size() {
-    return bytes.remaining();
-  }
-
-  /** Returns the length of the next request, or -1 if that has not arrived. */
-  int peekLength() throws IOException {
-    if (bytes.remaining() < LENGTH_BYTES) return -1;
-    int length = bytes.getInt(bytes.position());
-    if (length >= MIN_REQUEST_BYTES && length <= maxRequestBytes) return length;
-    throw new IOException("Len error: the client has sent a request of " + length + " bytes, and jute.maxbuffer is "
-        + maxRequestBytes);
-  }
-
-  boolean hasWholeRequest(int length) {
-    return bytes.remaining() - LENGTH_BYTES >= length;
-  }
-
-  /** Returns a buffer for the next request, which {@link #fill} completes. */
-  ByteBuffer beginRequest() {
-    return ByteBuffer.allocate(bytes.getInt());
-  }
-
-  /** Moves as many bytes as fit, and returns true if the request is complete. */
-  boolean fill(ByteBuffer request) {
-    int count = Math.min(bytes.remaining(), request.remaining());
-    if (count > 0) {
-      int limit = bytes.limit();
-      request.put(bytes.limit(bytes.position() + count));
-      bytes.limit(limit);
+    void returnBuffer() {
+        if (!bytes.hasRemaining()) {
+            bytes = NO_BYTES;
+        } else if (isBorrowed) {
+            bytes = copy(bytes.remaining());
+        }
+        isBorrowed = false;
     }
-    return !request.hasRemaining();
-  }
+
+    private ByteBuffer copy(int capacity) {
+        return ByteBuffer.allocate(capacity).put(bytes).flip();
+    }
+
+    int size() {
+        return bytes.remaining();
+    }
+
+    /** Returns the length of the next request, or -1 if that has not arrived. */
+    int peekLength() throws IOException {
+        if (bytes.remaining() < LENGTH_BYTES) return -1;
+        int length = bytes.getInt(bytes.position());
+        if (length >= MIN_REQUEST_BYTES && length <= maxRequestBytes) return length;
+        throw new IOException("Len error: the client has sent a request of " + length + " bytes, and jute.maxbuffer is "
+                + maxRequestBytes);
+    }
+
+    boolean hasWholeRequest(int length) {
+        return bytes.remaining() - LENGTH_BYTES >= length;
+    }
+
+    /** Returns a buffer for the next request, which {@link #fill} completes. */
+    ByteBuffer beginRequest() {
+        return ByteBuffer.allocate(bytes.getInt());
+    }
+
+    /** Moves as many bytes as fit, and returns true if the request is complete. */
+    boolean fill(ByteBuffer request) {
+        int count = Math.min(bytes.remaining(), request.remaining());
+        if (count > 0) {
+            int limit = bytes.limit();
+            request.put(bytes.limit(bytes.position() + count));
+            bytes.limit(limit);
+        }
+        return !request.hasRemaining();
+    }
 }

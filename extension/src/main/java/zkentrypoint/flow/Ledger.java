@@ -16,170 +16,174 @@ import zkentrypoint.heap.ArraySize;
  * <p>Threads: any. Its monitor guards its fields, and is held while a {@link Budget} is called.
  */
 final class Ledger {
-  /** The objects around a request or a reply. */
-  static final int OVERHEAD_BYTES = 512;
-  /** The default of jute.maxbuffer. A raised one would leave few reads in progress, however small the znodes are. */
-  private static final long GROWN_ZNODE_BYTES = 1 << 20;
-  private static final int MIN_READS = 16;
+    /** The objects around a request or a reply. */
+    static final int OVERHEAD_BYTES = 512;
+    /** The default of jute.maxbuffer. A raised one would leave few reads in progress, however small the znodes are. */
+    private static final long GROWN_ZNODE_BYTES = 1 << 20;
 
-  final Budget.Account upload;
-  final Budget.Account replies;
-  final Budget.Account writes;
-  private final Budget replyBudget;
-  private final Runnable resume;
-  private final Queue<Request> inProgress = new ArrayDeque<>();
-  private final Queue<Reply> unsent = new ArrayDeque<>();
-  /** The last unsent reply that has each of these arrays as its body. That reply carries the charge for the array. */
-  private final Map<byte[], Reply> lastWithBody = new HashMap<>();
-  private volatile long unsentBytes;
-  private int reads;
-  /** Set while the next request has room for its reply, and waits for the budget for writes. */
-  private boolean hasReplyRoom;
-  private boolean resumesOnReply;
-  private boolean isClosed;
+    private static final int MIN_READS = 16;
 
-  /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
-  Ledger(Budget uploads, Budget replies, Budget writes, Runnable resume) {
-    this.upload = uploads.new Account(resume);
-    this.replies = replies.new Account(resume);
-    this.writes = writes.new Account(resume);
-    this.replyBudget = replies;
-    this.resume = resume;
-  }
+    final Budget.Account upload;
+    final Budget.Account replies;
+    final Budget.Account writes;
+    private final Budget replyBudget;
+    private final Runnable resume;
+    private final Queue<Request> inProgress = new ArrayDeque<>();
+    private final Queue<Reply> unsent = new ArrayDeque<>();
+    /** The last unsent reply that has each of these arrays as its body. That reply carries the charge for the array. */
+    private final Map<byte[], Reply> lastWithBody = new HashMap<>();
 
-  /** Returns true if a long request may be read from the socket. */
-  boolean admitUpload(int length) {
-    return upload.take(ArraySize.of(length));
-  }
+    private volatile long unsentBytes;
+    private int reads;
+    /** Set while the next request has room for its reply, and waits for the budget for writes. */
+    private boolean hasReplyRoom;
 
-  /** Returns true if ZooKeeper may get the next request. A request that costs nothing as a write is a read. */
-  synchronized boolean admit(int xid, long replyBytes, long writeBytes) {
-    Request request = new Request(xid, OVERHEAD_BYTES + replyBytes, writeBytes);
-    if (request.isRead() && hasTooManyReads()) {
-      resumesOnReply = true;
-      return false;
-    }
-    hasReplyRoom = hasReplyRoom || replies.take(request.replyBytes);
-    if (!hasReplyRoom || (!request.isRead() && !writes.take(writeBytes))) return false;
-    hasReplyRoom = false;
-    upload.adjust(-upload.getBytes());
-    inProgress.add(request);
-    if (request.isRead()) reads++;
-    return true;
-  }
+    private boolean resumesOnReply;
+    private boolean isClosed;
 
-  /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
-  private boolean hasTooManyReads() {
-    return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();
-  }
-
-  /**
-   * Replaces the charges of a request with that of its reply. A watch event belongs to no request. Replies from
-   * ZooKeeper's cache can share their body, which is null if that does not matter.
-   */
-  synchronized void recordQueued(int xid, int length, byte[] body) {
-    if (isClosed) return;
-    Reply reply = new Reply(length, body);
-    unsent.add(reply);
-    long addedBytes = reply.cost;
-    Reply earlier = body == null ? null : lastWithBody.put(body, reply);
-    if (earlier != null) {
-      addedBytes -= earlier.cost - OVERHEAD_BYTES;
-      earlier.cost = OVERHEAD_BYTES;
-    }
-    unsentBytes += addedBytes;
-    Request request = xid == Flow.EVENT_XID ? null : removeRequest(xid);
-    replies.adjust(addedBytes - (request == null ? 0 : request.replyBytes));
-    if (request == null) return;
-    writes.adjust(-request.writeBytes);
-    if (request.isRead()) reads--;
-    if (resumesOnReply) resume.run();
-    resumesOnReply = false;
-  }
-
-  /** Nearly always, the request is the first. Only authentication is answered out of turn. */
-  private Request removeRequest(int xid) {
-    for (Iterator<Request> iterator = inProgress.iterator(); iterator.hasNext(); ) {
-      Request request = iterator.next();
-      if (request.xid != xid) continue;
-      iterator.remove();
-      return request;
-    }
-    return null;
-  }
-
-  /** A reply stays on the heap until its last byte has been sent. */
-  synchronized void recordSent(int length) {
-    int rest = length;
-    long releasedBytes = 0;
-    while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
-      Reply reply = unsent.remove();
-      rest -= reply.remaining;
-      releasedBytes += reply.cost;
-      if (reply.body != null) lastWithBody.remove(reply.body, reply);
-    }
-    if (!unsent.isEmpty()) unsent.element().remaining -= rest;
-    unsentBytes -= releasedBytes;
-    replies.adjust(-releasedBytes);
-  }
-
-  /** Releases everything except the writes in progress, which ZooKeeper may still carry out. */
-  synchronized void close() {
-    if (isClosed) return;
-    isClosed = true;
-    unsent.clear();
-    lastWithBody.clear();
-    unsentBytes = 0;
-    upload.close(0);
-    replies.close(0);
-    writes.close(inProgress.stream().mapToLong(request -> request.writeBytes).sum());
-  }
-
-  /** Releases the rest of a closed ledger. */
-  synchronized void releaseWrites() {
-    inProgress.clear();
-    writes.close(0);
-  }
-
-  /** Checks whether the next request is held back for lack of memory. */
-  boolean isSlowed() {
-    return upload.isSlowed() || replies.isSlowed() || writes.isSlowed();
-  }
-
-  synchronized boolean hasRequests() {
-    return !inProgress.isEmpty();
-  }
-
-  /** Returns the heap that the replies and events take which wait for the client. */
-  long getUnsentBytes() {
-    return unsentBytes;
-  }
-
-  private static final class Request {
-    final int xid;
-    final long replyBytes;
-    final long writeBytes;
-
-    Request(int xid, long replyBytes, long writeBytes) {
-      this.xid = xid;
-      this.replyBytes = replyBytes;
-      this.writeBytes = writeBytes;
+    /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
+    Ledger(Budget uploads, Budget replies, Budget writes, Runnable resume) {
+        this.upload = uploads.new Account(resume);
+        this.replies = replies.new Account(resume);
+        this.writes = writes.new Account(resume);
+        this.replyBudget = replies;
+        this.resume = resume;
     }
 
-    boolean isRead() {
-      return writeBytes == 0;
+    /** Returns true if a long request may be read from the socket. */
+    boolean admitUpload(int length) {
+        return upload.take(ArraySize.of(length));
     }
-  }
 
-  private static final class Reply {
-    final byte[] body;
-    long cost;
-    int remaining;
-
-    Reply(int length, byte[] body) {
-      this.body = body;
-      cost = OVERHEAD_BYTES + ArraySize.of(length);
-      remaining = length;
+    /** Returns true if ZooKeeper may get the next request. A request that costs nothing as a write is a read. */
+    synchronized boolean admit(int xid, long replyBytes, long writeBytes) {
+        Request request = new Request(xid, OVERHEAD_BYTES + replyBytes, writeBytes);
+        if (request.isRead() && hasTooManyReads()) {
+            resumesOnReply = true;
+            return false;
+        }
+        hasReplyRoom = hasReplyRoom || replies.take(request.replyBytes);
+        if (!hasReplyRoom || (!request.isRead() && !writes.take(writeBytes))) return false;
+        hasReplyRoom = false;
+        upload.adjust(-upload.getBytes());
+        inProgress.add(request);
+        if (request.isRead()) reads++;
+        return true;
     }
-  }
+
+    /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
+    private boolean hasTooManyReads() {
+        return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();
+    }
+
+    /**
+     * Replaces the charges of a request with that of its reply. A watch event belongs to no request. Replies from
+     * ZooKeeper's cache can share their body, which is null if that does not matter.
+     */
+    synchronized void recordQueued(int xid, int length, byte[] body) {
+        if (isClosed) return;
+        Reply reply = new Reply(length, body);
+        unsent.add(reply);
+        long addedBytes = reply.cost;
+        Reply earlier = body == null ? null : lastWithBody.put(body, reply);
+        if (earlier != null) {
+            addedBytes -= earlier.cost - OVERHEAD_BYTES;
+            earlier.cost = OVERHEAD_BYTES;
+        }
+        unsentBytes += addedBytes;
+        Request request = xid == Flow.EVENT_XID ? null : removeRequest(xid);
+        replies.adjust(addedBytes - (request == null ? 0 : request.replyBytes));
+        if (request == null) return;
+        writes.adjust(-request.writeBytes);
+        if (request.isRead()) reads--;
+        if (resumesOnReply) resume.run();
+        resumesOnReply = false;
+    }
+
+    /** Nearly always, the request is the first. Only authentication is answered out of turn. */
+    private Request removeRequest(int xid) {
+        for (Iterator<Request> iterator = inProgress.iterator(); iterator.hasNext(); ) {
+            Request request = iterator.next();
+            if (request.xid != xid) continue;
+            iterator.remove();
+            return request;
+        }
+        return null;
+    }
+
+    /** A reply stays on the heap until its last byte has been sent. */
+    synchronized void recordSent(int length) {
+        int rest = length;
+        long releasedBytes = 0;
+        while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
+            Reply reply = unsent.remove();
+            rest -= reply.remaining;
+            releasedBytes += reply.cost;
+            if (reply.body != null) lastWithBody.remove(reply.body, reply);
+        }
+        if (!unsent.isEmpty()) unsent.element().remaining -= rest;
+        unsentBytes -= releasedBytes;
+        replies.adjust(-releasedBytes);
+    }
+
+    /** Releases everything except the writes in progress, which ZooKeeper may still carry out. */
+    synchronized void close() {
+        if (isClosed) return;
+        isClosed = true;
+        unsent.clear();
+        lastWithBody.clear();
+        unsentBytes = 0;
+        upload.close(0);
+        replies.close(0);
+        writes.close(
+                inProgress.stream().mapToLong(request -> request.writeBytes).sum());
+    }
+
+    /** Releases the rest of a closed ledger. */
+    synchronized void releaseWrites() {
+        inProgress.clear();
+        writes.close(0);
+    }
+
+    /** Checks whether the next request is held back for lack of memory. */
+    boolean isSlowed() {
+        return upload.isSlowed() || replies.isSlowed() || writes.isSlowed();
+    }
+
+    synchronized boolean hasRequests() {
+        return !inProgress.isEmpty();
+    }
+
+    /** Returns the heap that the replies and events take which wait for the client. */
+    long getUnsentBytes() {
+        return unsentBytes;
+    }
+
+    private static final class Request {
+        final int xid;
+        final long replyBytes;
+        final long writeBytes;
+
+        Request(int xid, long replyBytes, long writeBytes) {
+            this.xid = xid;
+            this.replyBytes = replyBytes;
+            this.writeBytes = writeBytes;
+        }
+
+        boolean isRead() {
+            return writeBytes == 0;
+        }
+    }
+
+    private static final class Reply {
+        final byte[] body;
+        long cost;
+        int remaining;
+
+        Reply(int length, byte[] body) {
+            this.body = body;
+            cost = OVERHEAD_BYTES + ArraySize.of(length);
+            remaining = length;
+        }
+    }
 }

@@ -8,37 +8,39 @@ import org.apache.zookeeper.ZooDefs.OpCode;
  * BadArguments, in the order of the session's requests. It is immutable.
  */
 final class Refusal {
-  private static final int ANY_VERSION = -1;
-  /** The type, a flag that ends the multi, and an error code (MultiHeader). */
-  private static final int MULTI_HEADER_BYTES = 2 * Integer.BYTES + 1;
-  private static final int DELETE_BYTES = 2 * Integer.BYTES;
+    private static final int ANY_VERSION = -1;
+    /** The type, a flag that ends the multi, and an error code (MultiHeader). */
+    private static final int MULTI_HEADER_BYTES = 2 * Integer.BYTES + 1;
 
-  final String reason;
-  /** The number of operations of a multi, or 0 for any other request. */
-  private final int operations;
+    private static final int DELETE_BYTES = 2 * Integer.BYTES;
 
-  Refusal(String reason, int operations) {
-    this.reason = reason;
-    this.operations = operations;
-  }
+    final String reason;
+    /** The number of operations of a multi, or 0 for any other request. */
+    private final int operations;
 
-  int getStandInLength() {
-    int bodyBytes = operations == 0 ? DELETE_BYTES : operations * (MULTI_HEADER_BYTES + DELETE_BYTES) + MULTI_HEADER_BYTES;
-    return 2 * Integer.BYTES + bodyBytes;
-  }
-
-  /** A multi is replaced with a multi, because the C client aborts unless each operation has a result. */
-  ByteBuffer createStandIn(int xid) {
-    ByteBuffer request = ByteBuffer.allocate(getStandInLength()).putInt(xid);
-    if (operations == 0) return putDelete(request.putInt(OpCode.delete)).flip();
-    request.putInt(OpCode.multi);
-    for (int index = 0; index < operations; index++) {
-      putDelete(request.putInt(OpCode.delete).put((byte) 0).putInt(-1));
+    Refusal(String reason, int operations) {
+        this.reason = reason;
+        this.operations = operations;
     }
-    return request.putInt(-1).put((byte) 1).putInt(-1).flip();
-  }
 
-  private static ByteBuffer putDelete(ByteBuffer request) {
-    return request.putInt(0).putInt(ANY_VERSION);
-  }
+    int getStandInLength() {
+        int bodyBytes =
+                operations == 0 ? DELETE_BYTES : operations * (MULTI_HEADER_BYTES + DELETE_BYTES) + MULTI_HEADER_BYTES;
+        return 2 * Integer.BYTES + bodyBytes;
+    }
+
+    /** A multi is replaced with a multi, because the C client aborts unless each operation has a result. */
+    ByteBuffer createStandIn(int xid) {
+        ByteBuffer request = ByteBuffer.allocate(getStandInLength()).putInt(xid);
+        if (operations == 0) return putDelete(request.putInt(OpCode.delete)).flip();
+        request.putInt(OpCode.multi);
+        for (int index = 0; index < operations; index++) {
+            putDelete(request.putInt(OpCode.delete).put((byte) 0).putInt(-1));
+        }
+        return request.putInt(-1).put((byte) 1).putInt(-1).flip();
+    }
+
+    private static ByteBuffer putDelete(ByteBuffer request) {
+        return request.putInt(0).putInt(ANY_VERSION);
+    }
 }

@@ -16,148 +16,151 @@ import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.server.ByteBufferInputStream;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.ZKDatabase;
-import zkentrypoint.TransactionLimit;
 import zkentrypoint.heap.ArraySize;
 import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.TransactionLimit;
 
 /** An estimate of the heap that a request and its reply will take. It is immutable. */
 final class RequestCost {
-  /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
-  private static final int WRITE_COPIES = 8;
-  /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
-  private static final int REPLY_COPIES = 3;
-  private static final int TYPE_OFFSET = Integer.BYTES;
-  private static final int BODY_OFFSET = 2 * Integer.BYTES;
+    /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
+    private static final int WRITE_COPIES = 8;
+    /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
+    private static final int REPLY_COPIES = 3;
 
-  final long replyBytes;
-  /** This is 0 only for a read. */
-  final long writeBytes;
-  /** Null if ZooKeeper may get the request. */
-  final Refusal refusal;
+    private static final int TYPE_OFFSET = Integer.BYTES;
+    private static final int BODY_OFFSET = 2 * Integer.BYTES;
 
-  private RequestCost(long replyBytes, long writeBytes, Refusal refusal) {
-    this.replyBytes = replyBytes;
-    this.writeBytes = writeBytes;
-    this.refusal = refusal;
-  }
+    final long replyBytes;
+    /** This is 0 only for a read. */
+    final long writeBytes;
+    /** Null if ZooKeeper may get the request. */
+    final Refusal refusal;
 
-  /** The request fills its buffer, whose position does not matter. */
-  static RequestCost of(ByteBuffer request, Transport transport) {
-    try {
-      return isRead(request) ? ofRead(request, transport) : ofWrite(request, transport);
-    } catch (IOException | RuntimeException malformed) {
-      // ZooKeeper answers it with an error.
-      return ofWrite(request.limit(), null);
+    private RequestCost(long replyBytes, long writeBytes, Refusal refusal) {
+        this.replyBytes = replyBytes;
+        this.writeBytes = writeBytes;
+        this.refusal = refusal;
     }
-  }
 
-  /** The whole share is enough to make a write run alone. More would take room from the leader's queues. */
-  private static RequestCost ofWrite(long length, Refusal refusal) {
-    long bytes = Ledger.OVERHEAD_BYTES + WRITE_COPIES * ArraySize.of(length);
-    return new RequestCost(0, Math.min(bytes, HeapShare.WRITES.getLimitBytes()), refusal);
-  }
-
-  private static RequestCost ofRefusal(String reason, int operations) {
-    Refusal refusal = new Refusal(reason, operations);
-    return ofWrite(refusal.getStandInLength(), refusal);
-  }
-
-  /** Checks for a request whose reply can be much larger than itself. */
-  static boolean isRead(ByteBuffer request) {
-    switch (request.getInt(TYPE_OFFSET)) {
-      case OpCode.getData:
-      case OpCode.getChildren:
-      case OpCode.getChildren2:
-      case OpCode.getACL:
-      case OpCode.getEphemerals:
-      case OpCode.multiRead:
-      case OpCode.whoAmI:
-        return true;
-      default:
-        return false;
+    /** The request fills its buffer, whose position does not matter. */
+    static RequestCost of(ByteBuffer request, Transport transport) {
+        try {
+            return isRead(request) ? ofRead(request, transport) : ofWrite(request, transport);
+        } catch (IOException | RuntimeException malformed) {
+            // ZooKeeper answers it with an error.
+            return ofWrite(request.limit(), null);
+        }
     }
-  }
 
-  private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
-    // A member whose heap is full still serves every znode that it has accepted.
-    long maxLength = Math.max(BinaryInputArchive.maxBuffer, HeapShare.getRoomBytes() / (REPLY_COPIES + 1));
-    long length = estimateReply(request, transport, maxLength);
-    if (length > maxLength) return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
-    return new RequestCost(request.limit() + REPLY_COPIES * ArraySize.of(length), 0, null);
-  }
+    /** The whole share is enough to make a write run alone. More would take room from the leader's queues. */
+    private static RequestCost ofWrite(long length, Refusal refusal) {
+        long bytes = Ledger.OVERHEAD_BYTES + WRITE_COPIES * ArraySize.of(length);
+        return new RequestCost(0, Math.min(bytes, HeapShare.WRITES.getLimitBytes()), refusal);
+    }
 
-  private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {
-    ZKDatabase database = transport.getServer().getZKDatabase();
-    int type = request.getInt(TYPE_OFFSET);
-    switch (type) {
-      case OpCode.getData:
-      case OpCode.getChildren:
-      case OpCode.getChildren2:
-        // All three consist of a path and a flag.
-        return measureZnode(database, type, parse(request, new GetDataRequest()).getPath());
-      case OpCode.getEphemerals:
-        return measureStrings(database.getEphemerals(transport.getConnection().getSessionId()));
-      case OpCode.multiRead:
+    private static RequestCost ofRefusal(String reason, int operations) {
+        Refusal refusal = new Refusal(reason, operations);
+        return ofWrite(refusal.getStandInLength(), refusal);
+    }
+
+    /** Checks for a request whose reply can be much larger than itself. */
+    static boolean isRead(ByteBuffer request) {
+        return switch (request.getInt(TYPE_OFFSET)) {
+            case OpCode.getData,
+                    OpCode.getChildren,
+                    OpCode.getChildren2,
+                    OpCode.getACL,
+                    OpCode.getEphemerals,
+                    OpCode.multiRead,
+                    OpCode.whoAmI -> true;
+            default -> false;
+        };
+    }
+
+    private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
+        // A member whose heap is full still serves every znode that it has accepted.
+        long maxLength = Math.max(BinaryInputArchive.maxBuffer, HeapShare.getRoomBytes() / (REPLY_COPIES + 1));
+        long length = estimateReply(request, transport, maxLength);
+        if (length > maxLength)
+            return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
+        return new RequestCost(request.limit() + REPLY_COPIES * ArraySize.of(length), 0, null);
+    }
+
+    private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {
+        ZKDatabase database = transport.getServer().getZKDatabase();
+        int type = request.getInt(TYPE_OFFSET);
+        switch (type) {
+            case OpCode.getData:
+            case OpCode.getChildren:
+            case OpCode.getChildren2:
+                // All three consist of a path and a flag.
+                return measureZnode(
+                        database, type, parse(request, new GetDataRequest()).getPath());
+            case OpCode.getEphemerals:
+                return measureStrings(
+                        database.getEphemerals(transport.getConnection().getSessionId()));
+            case OpCode.multiRead:
+                long bytes = 0;
+                for (Op read : parse(request, new MultiOperationRecord())) {
+                    bytes += measureZnode(database, read.getType(), read.getPath());
+                    if (bytes > maxLength) break;
+                }
+                return bytes;
+            default:
+                return 0;
+        }
+    }
+
+    private static long measureZnode(ZKDatabase database, int type, String path) {
+        DataNode node = database.getNode(path);
+        if (node == null) return 0;
+        synchronized (node) {
+            if (type != OpCode.getData) return measureStrings(node.getChildren());
+            return node.getData() == null ? 0 : node.getData().length;
+        }
+    }
+
+    private static long measureStrings(Collection<String> strings) {
         long bytes = 0;
-        for (Op read : parse(request, new MultiOperationRecord())) {
-          bytes += measureZnode(database, read.getType(), read.getPath());
-          if (bytes > maxLength) break;
+        for (String string : strings) {
+            bytes += Integer.BYTES + string.length();
         }
         return bytes;
-      default:
-        return 0;
     }
-  }
 
-  private static long measureZnode(ZKDatabase database, int type, String path) {
-    DataNode node = database.getNode(path);
-    if (node == null) return 0;
-    synchronized (node) {
-      if (type != OpCode.getData) return measureStrings(node.getChildren());
-      return node.getData() == null ? 0 : node.getData().length;
+    private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {
+        Record write = createGrowingRecord(request.getInt(TYPE_OFFSET));
+        if (write == null) return ofWrite(request.limit(), null);
+        long bytes = TransactionLimit.predictBytes(
+                parse(request, write), transport.getConnection().getAuthInfo());
+        if (bytes <= TransactionLimit.MAX_BYTES) return ofWrite(bytes, null);
+        String reason = "with its identities, ACLs and sequence numbers, it would grow to " + bytes
+                + " bytes, but a member can read only " + TransactionLimit.MAX_BYTES + " (jute.maxbuffer)";
+        return ofRefusal(reason, write instanceof MultiOperationRecord multi ? multi.size() : 0);
     }
-  }
 
-  private static long measureStrings(Collection<String> strings) {
-    long bytes = 0;
-    for (String string : strings) {
-      bytes += Integer.BYTES + string.length();
+    /** Returns null for the other types, whose transactions are as large as their requests. */
+    private static Record createGrowingRecord(int type) {
+        switch (type) {
+            case OpCode.create:
+            case OpCode.create2:
+            case OpCode.createContainer:
+                return new CreateRequest();
+            case OpCode.createTTL:
+                return new CreateTTLRequest();
+            case OpCode.setACL:
+                return new SetACLRequest();
+            case OpCode.auth:
+                return new AuthPacket();
+            case OpCode.multi:
+                return new MultiOperationRecord();
+            default:
+                return null;
+        }
     }
-    return bytes;
-  }
 
-  private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {
-    Record write = createGrowingRecord(request.getInt(TYPE_OFFSET));
-    if (write == null) return ofWrite(request.limit(), null);
-    long bytes = TransactionLimit.predictBytes(parse(request, write), transport.getConnection().getAuthInfo());
-    if (bytes <= TransactionLimit.MAX_BYTES) return ofWrite(bytes, null);
-    String reason = "with its identities, ACLs and sequence numbers, it would grow to " + bytes
-        + " bytes, but a member can read only " + TransactionLimit.MAX_BYTES + " (jute.maxbuffer)";
-    return ofRefusal(reason, write instanceof MultiOperationRecord ? ((MultiOperationRecord) write).size() : 0);
-  }
-
-  /** Returns null for the other types, whose transactions are as large as their requests. */
-  private static Record createGrowingRecord(int type) {
-    switch (type) {
-      case OpCode.create:
-      case OpCode.create2:
-      case OpCode.createContainer:
-        return new CreateRequest();
-      case OpCode.createTTL:
-        return new CreateTTLRequest();
-      case OpCode.setACL:
-        return new SetACLRequest();
-      case OpCode.auth:
-        return new AuthPacket();
-      case OpCode.multi:
-        return new MultiOperationRecord();
-      default:
-        return null;
+    private static <T extends Record> T parse(ByteBuffer request, T record) throws IOException {
+        ByteBufferInputStream.byteBuffer2Record(request.duplicate().position(BODY_OFFSET), record);
+        return record;
     }
-  }
-
-  private static <T extends Record> T parse(ByteBuffer request, T record) throws IOException {
-    ByteBufferInputStream.byteBuffer2Record(request.duplicate().position(BODY_OFFSET), record);
-    return record;
-  }
 }

@@ -12,18 +12,18 @@ import org.apache.zookeeper.server.ServerCnxn;
  * <p>Threads: any.
  */
 public final class WrongData {
-  private static volatile boolean refusesClients;
+    private static volatile boolean refusesClients;
 
-  private WrongData() {}
+    private WrongData() {}
 
-  public static void setRefusesClients(boolean refuses) {
-    refusesClients = refuses;
-  }
+    public static void setRefusesClients(boolean refuses) {
+        refusesClients = refuses;
+    }
 
-  static boolean refuses(ByteBuffer request, ServerCnxn connection) {
-    if (!refusesClients || request.limit() < 2 * Integer.BYTES) return false;
-    int type = request.getInt(Integer.BYTES);
-    if (type == OpCode.auth || type == OpCode.sasl || type == OpCode.closeSession) return false;
-    return connection.getAuthInfo().stream().noneMatch(id -> id.getScheme().equals("super"));
-  }
+    static boolean refuses(ByteBuffer request, ServerCnxn connection) {
+        if (!refusesClients || request.limit() < 2 * Integer.BYTES) return false;
+        int type = request.getInt(Integer.BYTES);
+        if (type == OpCode.auth || type == OpCode.sasl || type == OpCode.closeSession) return false;
+        return connection.getAuthInfo().stream().noneMatch(id -> id.getScheme().equals("super"));
+    }
 }

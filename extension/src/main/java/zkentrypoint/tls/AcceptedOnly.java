@@ -10,27 +10,27 @@ import io.netty.util.ReferenceCountUtil;
  * <p>Threads: only its event loop.
  */
 final class AcceptedOnly extends ChannelInboundHandlerAdapter {
-  private final ClientTlsHandler tls;
+    private final ClientTlsHandler tls;
 
-  AcceptedOnly(ClientTlsHandler tls) {
-    this.tls = tls;
-  }
-
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
-    if (tls.isAccepted()) {
-      context.fireChannelRead(message);
-    } else {
-      ReferenceCountUtil.release(message);
+    AcceptedOnly(ClientTlsHandler tls) {
+        this.tls = tls;
     }
-  }
 
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (tls.isAccepted()) {
-      context.fireExceptionCaught(cause);
-    } else {
-      context.close();
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (tls.isAccepted()) {
+            context.fireChannelRead(message);
+        } else {
+            ReferenceCountUtil.release(message);
+        }
     }
-  }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (tls.isAccepted()) {
+            context.fireExceptionCaught(cause);
+        } else {
+            context.close();
+        }
+    }
 }

@@ -15,58 +15,61 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: only its event loop.
  */
 final class HandshakeQueue {
-  /** After this long, a client has a better chance with another member. */
-  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
-  /** Without a quorum, only a four-letter command has anything to wait for. */
-  private static final long MAX_WAIT_WITHOUT_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long PAUSE_CHECK_MS = 20;
+    /** After this long, a client has a better chance with another member. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /** Without a quorum, only a four-letter command has anything to wait for. */
+    private static final long MAX_WAIT_WITHOUT_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final TlsPort port;
-  private final EventLoop loop;
-  /** The newest is last. */
-  private final Deque<WaitingConnection> remote = new ArrayDeque<>();
-  private final Deque<WaitingConnection> local = new ArrayDeque<>();
-  private boolean isScheduled;
+    private static final long PAUSE_CHECK_MS = 20;
 
-  HandshakeQueue(TlsPort port, EventLoop loop) {
-    this.port = port;
-    this.loop = loop;
-  }
+    private final TlsPort port;
+    private final EventLoop loop;
+    /** The newest is last. */
+    private final Deque<WaitingConnection> remote = new ArrayDeque<>();
 
-  void add(WaitingConnection connection) {
-    (connection.isLocal() ? local : remote).addLast(connection);
-    scheduleTurn(0);
-  }
+    private final Deque<WaitingConnection> local = new ArrayDeque<>();
+    private boolean isScheduled;
 
-  /** Unlike a task that is executed, a scheduled one does not run before the loop has handled its sockets again. */
-  private void scheduleTurn(long delayMs) {
-    if (isScheduled) return;
-    isScheduled = true;
-    loop.schedule(this::takeTurn, delayMs, TimeUnit.MILLISECONDS);
-  }
-
-  private void takeTurn() {
-    isScheduled = false;
-    WaitingConnection next = takeNewest(local);
-    if (next == null && !port.isPaused()) next = takeNewest(remote);
-    turnAwayOldest(local, MAX_WAIT_NANOS);
-    if (port.factory.isServing()) {
-      turnAwayOldest(remote, MAX_WAIT_NANOS);
-    } else if (!port.wasPausedWithin(MAX_WAIT_WITHOUT_QUORUM_NANOS)) {
-      turnAwayOldest(remote, MAX_WAIT_WITHOUT_QUORUM_NANOS);
+    HandshakeQueue(TlsPort port, EventLoop loop) {
+        this.port = port;
+        this.loop = loop;
     }
-    if (!local.isEmpty() || !remote.isEmpty()) scheduleTurn(next == null ? PAUSE_CHECK_MS : 0);
-    if (next != null) next.startHandshake();
-  }
 
-  /** Skips the connections whose clients have left. */
-  private static WaitingConnection takeNewest(Deque<WaitingConnection> queue) {
-    WaitingConnection connection = queue.pollLast();
-    while (connection != null && !connection.isOpen()) connection = queue.pollLast();
-    return connection;
-  }
+    void add(WaitingConnection connection) {
+        (connection.isLocal() ? local : remote).addLast(connection);
+        scheduleTurn(0);
+    }
 
-  private static void turnAwayOldest(Deque<WaitingConnection> queue, long maxWaitNanos) {
-    while (!queue.isEmpty() && queue.getFirst().getWaitNanos() > maxWaitNanos) queue.removeFirst().turnAway();
-  }
+    /** Unlike a task that is executed, a scheduled one does not run before the loop has handled its sockets again. */
+    private void scheduleTurn(long delayMs) {
+        if (isScheduled) return;
+        isScheduled = true;
+        loop.schedule(this::takeTurn, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void takeTurn() {
+        isScheduled = false;
+        WaitingConnection next = takeNewest(local);
+        if (next == null && !port.isPaused()) next = takeNewest(remote);
+        turnAwayOldest(local, MAX_WAIT_NANOS);
+        if (port.factory.isServing()) {
+            turnAwayOldest(remote, MAX_WAIT_NANOS);
+        } else if (!port.wasPausedWithin(MAX_WAIT_WITHOUT_QUORUM_NANOS)) {
+            turnAwayOldest(remote, MAX_WAIT_WITHOUT_QUORUM_NANOS);
+        }
+        if (!local.isEmpty() || !remote.isEmpty()) scheduleTurn(next == null ? PAUSE_CHECK_MS : 0);
+        if (next != null) next.startHandshake();
+    }
+
+    /** Skips the connections whose clients have left. */
+    private static WaitingConnection takeNewest(Deque<WaitingConnection> queue) {
+        WaitingConnection connection = queue.pollLast();
+        while (connection != null && !connection.isOpen()) connection = queue.pollLast();
+        return connection;
+    }
+
+    private static void turnAwayOldest(Deque<WaitingConnection> queue, long maxWaitNanos) {
+        while (!queue.isEmpty() && queue.getFirst().getWaitNanos() > maxWaitNanos)
+            queue.removeFirst().turnAway();
+    }
 }

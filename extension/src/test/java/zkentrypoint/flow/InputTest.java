@@ -13,45 +13,45 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InputTest {
-  private final Input input = new Input(1_000);
+    private final Input input = new Input(1_000);
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3, 100, 5_000})
-  void requestsSurviveAnySplitAndTheReuseOfTheBuffer(int maxSliceBytes) throws IOException {
-    Random random = new Random(maxSliceBytes);
-    List<ByteBuffer> sent = new ArrayList<>();
-    ByteBuffer stream = ByteBuffer.allocate(210_000);
-    while (sent.size() < 200) {
-      byte[] request = new byte[random.nextInt(8, 1_001)];
-      random.nextBytes(request);
-      sent.add(ByteBuffer.wrap(request));
-      stream.putInt(request.length).put(request);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 100, 5_000})
+    void requestsSurviveAnySplitAndTheReuseOfTheBuffer(int maxSliceBytes) throws IOException {
+        Random random = new Random(maxSliceBytes);
+        List<ByteBuffer> sent = new ArrayList<>();
+        ByteBuffer stream = ByteBuffer.allocate(210_000);
+        while (sent.size() < 200) {
+            byte[] request = new byte[random.nextInt(8, 1_001)];
+            random.nextBytes(request);
+            sent.add(ByteBuffer.wrap(request));
+            stream.putInt(request.length).put(request);
+        }
+        stream.flip();
+        List<ByteBuffer> received = new ArrayList<>();
+        byte[] slice = new byte[maxSliceBytes];
+        ByteBuffer next = null;
+        while (stream.hasRemaining()) {
+            int count = Math.min(stream.remaining(), 1 + random.nextInt(maxSliceBytes));
+            stream.get(slice, 0, count);
+            input.borrow(ByteBuffer.wrap(slice, 0, count));
+            // At random, the next request has to wait.
+            while (!stream.hasRemaining() || random.nextBoolean()) {
+                if (next == null && input.peekLength() >= 0) next = input.beginRequest();
+                if (next == null || !input.fill(next)) break;
+                received.add(next.flip());
+                next = null;
+            }
+            input.returnBuffer();
+            Arrays.fill(slice, (byte) 0);
+        }
+        assertEquals(sent, received);
     }
-    stream.flip();
-    List<ByteBuffer> received = new ArrayList<>();
-    byte[] slice = new byte[maxSliceBytes];
-    ByteBuffer next = null;
-    while (stream.hasRemaining()) {
-      int count = Math.min(stream.remaining(), 1 + random.nextInt(maxSliceBytes));
-      stream.get(slice, 0, count);
-      input.borrow(ByteBuffer.wrap(slice, 0, count));
-      // At random, the next request has to wait.
-      while (!stream.hasRemaining() || random.nextBoolean()) {
-        if (next == null && input.peekLength() >= 0) next = input.beginRequest();
-        if (next == null || !input.fill(next)) break;
-        received.add(next.flip());
-        next = null;
-      }
-      input.returnBuffer();
-      Arrays.fill(slice, (byte) 0);
-    }
-    assertEquals(sent, received);
-  }
 
-  @ParameterizedTest
-  @ValueSource(ints = {-1, 7, 1_001})
-  void anInvalidLengthIsAnError(int length) {
-    input.borrow(ByteBuffer.allocate(Integer.BYTES).putInt(0, length));
-    assertThrows(IOException.class, input::peekLength);
-  }
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 7, 1_001})
+    void anInvalidLengthIsAnError(int length) {
+        input.borrow(ByteBuffer.allocate(Integer.BYTES).putInt(0, length));
+        assertThrows(IOException.class, input::peekLength);
+    }
 }

@@ -13,10 +13,10 @@ import java.security.cert.X509Certificate;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
-import zkentrypoint.ServerSetup;
 import zkentrypoint.flow.Flow;
 import zkentrypoint.flow.NettyReplies;
 import zkentrypoint.flow.Transport;
+import zkentrypoint.setup.ServerSetup;
 
 /**
  * Puts a {@link Flow} in front of ZooKeeper's Netty handler, which gets the first message unchanged, and then only the
@@ -25,164 +25,168 @@ import zkentrypoint.flow.Transport;
  * <p>Threads: its event loop, except as {@link Transport} allows.
  */
 final class NettyConnection extends ChannelDuplexHandler implements Transport {
-  private final AtomicBoolean isResuming = new AtomicBoolean();
-  private final ByteBuffer firstLength = ByteBuffer.allocate(Integer.BYTES);
-  /** What is left of the first message. A four-letter command reads as a length that is never reached. */
-  private long firstBytes;
-  /** These are set before the flow exists, and that is null if ZooKeeper has turned the connection away. */
-  private ChannelHandlerContext context;
-  private volatile NettyServerCnxn connection;
-  private Flow flow;
-  private boolean isPaused;
-  /** Set while ZooKeeper's handler has a request, and so cannot take another. */
-  private boolean isSubmitting;
+    private final AtomicBoolean isResuming = new AtomicBoolean();
+    private final ByteBuffer firstLength = ByteBuffer.allocate(Integer.BYTES);
+    /** What is left of the first message. A four-letter command reads as a length that is never reached. */
+    private long firstBytes;
+    /** These are set before the flow exists, and that is null if ZooKeeper has turned the connection away. */
+    private ChannelHandlerContext context;
 
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
-    this.context = context;
-    InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-    context.fireChannelActive();
-    connection = context.channel().attr(ExtendedNettyFactory.CONNECTION).get();
-    if (connection == null || !context.channel().isActive()) return;
-    ServerSetup.boundResponseCaches(connection.zkServer);
-    flow = new Flow(this, client);
-    context.pipeline().addBefore(context.name(), null, new NettyReplies(flow, this::abort));
-  }
+    private volatile NettyServerCnxn connection;
+    private Flow flow;
+    private boolean isPaused;
+    /** Set while ZooKeeper's handler has a request, and so cannot take another. */
+    private boolean isSubmitting;
 
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
-    ByteBuf bytes = (ByteBuf) message;
-    try {
-      if (flow == null) return;
-      passFirstMessage(bytes);
-      if (bytes.isReadable()) closeOnError(() -> flow.receive(bytes.nioBuffer()));
-    } finally {
-      bytes.release();
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        this.context = context;
+        InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+        context.fireChannelActive();
+        connection = context.channel().attr(ExtendedNettyFactory.CONNECTION).get();
+        if (connection == null || !context.channel().isActive()) return;
+        ServerSetup.boundResponseCaches(connection.zkServer);
+        flow = new Flow(this, client);
+        context.pipeline().addBefore(context.name(), null, new NettyReplies(flow, this::abort));
     }
-  }
 
-  private void passFirstMessage(ByteBuf bytes) {
-    if (!firstLength.hasRemaining() && firstBytes == 0) return;
-    int start = bytes.readerIndex();
-    while (firstLength.hasRemaining() && bytes.isReadable()) {
-      firstLength.put(bytes.readByte());
-      if (!firstLength.hasRemaining()) firstBytes = Integer.toUnsignedLong(firstLength.getInt(0));
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (flow == null) return;
+            passFirstMessage(bytes);
+            if (bytes.isReadable()) closeOnError(() -> flow.receive(bytes.nioBuffer()));
+        } finally {
+            bytes.release();
+        }
     }
-    int count = (int) Math.min(firstBytes, bytes.readableBytes());
-    firstBytes -= count;
-    bytes.skipBytes(count);
-    context.fireChannelRead(bytes.retainedSlice(start, bytes.readerIndex() - start));
-  }
 
-  @Override
-  public void submit(ByteBuffer request) {
-    ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, request.remaining());
-    isSubmitting = true;
-    passUnlessClosed(length);
-    passUnlessClosed(request);
-    isSubmitting = false;
-  }
-
-  /** ZooKeeper closes the connection if it rejects a request, but 3.8 would still carry out the next one. */
-  private void passUnlessClosed(ByteBuffer bytes) {
-    if (!connection.isStale()) context.fireChannelRead(Unpooled.wrappedBuffer(bytes));
-  }
-
-  /** The flow stops reading by itself once ZooKeeper takes no requests, so ZooKeeper's handler must not do that too. */
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == NettyServerCnxn.ReadEvent.ENABLE) {
-      resume();
-    } else if (event != NettyServerCnxn.ReadEvent.DISABLE) {
-      context.fireUserEventTriggered(event);
+    private void passFirstMessage(ByteBuf bytes) {
+        if (!firstLength.hasRemaining() && firstBytes == 0) return;
+        int start = bytes.readerIndex();
+        while (firstLength.hasRemaining() && bytes.isReadable()) {
+            firstLength.put(bytes.readByte());
+            if (!firstLength.hasRemaining()) firstBytes = Integer.toUnsignedLong(firstLength.getInt(0));
+        }
+        int count = (int) Math.min(firstBytes, bytes.readableBytes());
+        firstBytes -= count;
+        bytes.skipBytes(count);
+        context.fireChannelRead(bytes.retainedSlice(start, bytes.readerIndex() - start));
     }
-  }
 
-  /** With netty.advancedFlowControl.enabled, ZooKeeper's handler asks for more bytes after each read. */
-  @Override
-  public void read(ChannelHandlerContext context) {
-    if (!isPaused) context.read();
-  }
-
-  @Override
-  public void resume() {
-    if (!isResuming.compareAndSet(false, true)) return;
-    try {
-      context.executor().execute(() -> {
-        isResuming.set(false);
-        if (flow != null) closeOnError(flow::receive);
-      });
-    } catch (RejectedExecutionException shuttingDown) {
-      // The event loop closes its connections.
+    @Override
+    public void submit(ByteBuffer request) {
+        ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, request.remaining());
+        isSubmitting = true;
+        passUnlessClosed(length);
+        passUnlessClosed(request);
+        isSubmitting = false;
     }
-  }
 
-  @Override
-  public void channelInactive(ChannelHandlerContext context) {
-    endInput();
-    context.fireChannelInactive();
-  }
-
-  /** ZooKeeper's handler closes the connection. A reply to a TLS client that has left can fail before its input ends. */
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    endInput();
-    context.fireExceptionCaught(cause);
-  }
-
-  private void endInput() {
-    if (flow == null) return;
-    if (!connection.isStale() && !isSubmitting) closeOnError(flow::end);
-    flow.close();
-  }
-
-  private interface Step {
-    void run() throws IOException;
-  }
-
-  private void closeOnError(Step step) {
-    try {
-      step.run();
-    } catch (IOException | RuntimeException error) {
-      LoggerFactory.getLogger(NettyServerCnxn.class).warn("Closing connection to {}", context.channel().remoteAddress(), error);
-      flow.close();
-      connection.close(ServerCnxn.DisconnectReason.IO_EXCEPTION);
+    /** ZooKeeper closes the connection if it rejects a request, but 3.8 would still carry out the next one. */
+    private void passUnlessClosed(ByteBuffer bytes) {
+        if (!connection.isStale()) context.fireChannelRead(Unpooled.wrappedBuffer(bytes));
     }
-    if (isPaused != flow.wantsBytes()) return;
-    isPaused = !isPaused;
-    context.channel().config().setAutoRead(!isPaused);
-  }
 
-  @Override
-  public boolean isThrottled() {
-    return context.channel().isOpen() && (connection.getInterestOps() & SelectionKey.OP_READ) == 0;
-  }
+    /** The flow stops reading by itself once ZooKeeper takes no requests, so ZooKeeper's handler must not do that too. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == NettyServerCnxn.ReadEvent.ENABLE) {
+            resume();
+        } else if (event != NettyServerCnxn.ReadEvent.DISABLE) {
+            context.fireUserEventTriggered(event);
+        }
+    }
 
-  @Override
-  public ServerCnxn getConnection() {
-    return connection;
-  }
+    /** With netty.advancedFlowControl.enabled, ZooKeeper's handler asks for more bytes after each read. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (!isPaused) context.read();
+    }
 
-  @Override
-  public ZooKeeperServer getServer() {
-    return connection.zkServer;
-  }
+    @Override
+    public void resume() {
+        if (!isResuming.compareAndSet(false, true)) return;
+        try {
+            context.executor().execute(() -> {
+                isResuming.set(false);
+                if (flow != null) closeOnError(flow::receive);
+            });
+        } catch (RejectedExecutionException shuttingDown) {
+            // The event loop closes its connections.
+        }
+    }
 
-  @Override
-  public String getSubject() {
-    Certificate[] chain = connection.getClientCertificateChain();
-    return chain == null || chain.length == 0 ? null : ((X509Certificate) chain[0]).getSubjectX500Principal().getName();
-  }
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        endInput();
+        context.fireChannelInactive();
+    }
 
-  @Override
-  public int getSessionTimeoutMs() {
-    return connection.getSessionTimeout();
-  }
+    /** ZooKeeper's handler closes the connection. A reply to a TLS client that has left can fail before its input ends. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        endInput();
+        context.fireExceptionCaught(cause);
+    }
 
-  /** This bypasses the TLS handler, which would wait for the client to read its close_notify. */
-  @Override
-  public void abort() {
-    ChannelHandlerContext first = context.pipeline().firstContext();
-    if (first != null) first.close();
-  }
+    private void endInput() {
+        if (flow == null) return;
+        if (!connection.isStale() && !isSubmitting) closeOnError(flow::end);
+        flow.close();
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void closeOnError(Step step) {
+        try {
+            step.run();
+        } catch (IOException | RuntimeException error) {
+            LoggerFactory.getLogger(NettyServerCnxn.class)
+                    .warn("Closing connection to {}", context.channel().remoteAddress(), error);
+            flow.close();
+            connection.close(ServerCnxn.DisconnectReason.IO_EXCEPTION);
+        }
+        if (isPaused != flow.wantsBytes()) return;
+        isPaused = !isPaused;
+        context.channel().config().setAutoRead(!isPaused);
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return context.channel().isOpen() && (connection.getInterestOps() & SelectionKey.OP_READ) == 0;
+    }
+
+    @Override
+    public ServerCnxn getConnection() {
+        return connection;
+    }
+
+    @Override
+    public ZooKeeperServer getServer() {
+        return connection.zkServer;
+    }
+
+    @Override
+    public String getSubject() {
+        Certificate[] chain = connection.getClientCertificateChain();
+        return chain == null || chain.length == 0
+                ? null
+                : ((X509Certificate) chain[0]).getSubjectX500Principal().getName();
+    }
+
+    @Override
+    public int getSessionTimeoutMs() {
+        return connection.getSessionTimeout();
+    }
+
+    /** This bypasses the TLS handler, which would wait for the client to read its close_notify. */
+    @Override
+    public void abort() {
+        ChannelHandlerContext first = context.pipeline().firstContext();
+        if (first != null) first.close();
+    }
 }

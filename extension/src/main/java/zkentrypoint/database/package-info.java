@@ -1,0 +1,2 @@
+/** The data tree, the transaction log, snapshots, syncs and truncation. */
+package zkentrypoint.database;

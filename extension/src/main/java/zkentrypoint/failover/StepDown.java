@@ -1,0 +1,108 @@
+package zkentrypoint.failover;
+
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.zookeeper.common.Time;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.Leader;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import zkentrypoint.support.Daemons;
+
+/**
+ * Decides when this server gives up its leadership, and ends it.
+ *
+ * <p>Threads: any.
+ */
+public final class StepDown {
+    private static final Logger LOG = LoggerFactory.getLogger(StepDown.class);
+    /** Caps syncLimit and initLimit wherever writes wait for them. The tutorial's syncLimit is over an hour. */
+    public static final long MAX_STALL_MS = 20_000;
+
+    private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
+
+    private final Member peer;
+    /** The leader that has been asked to give way. */
+    private volatile Leader dismissed;
+    /** The transaction whose commit a learner waits for, and since when. Guarded by the monitor of this object. */
+    private long awaitedZxid;
+
+    private long awaitedSinceMs;
+
+    StepDown(Member peer) {
+        this.peer = peer;
+    }
+
+    /** The supervisor asks for this, and so does a leader that must wait for a snapshot before it can shut down. */
+    public void start() {
+        Daemons.start("StepDown", this::disconnectLearners);
+    }
+
+    /**
+     * {@code Leader.shutdown} would first wait for the thread that writes the log, which may hang. A learner can
+     * reconnect until the leader notices that it has lost its quorum, which takes up to one tick.
+     */
+    private void disconnectLearners() {
+        Leader leader = peer.leader;
+        dismissed = leader;
+        long endMs = Time.currentElapsedTime() + 2L * peer.getTickTime();
+        while (leader != null && peer.leader == leader && Time.currentElapsedTime() < endMs) {
+            for (LearnerHandler learner : leader.getLearners()) {
+                Link.disconnect(learner);
+            }
+            LockSupport.parkNanos(DISCONNECT_INTERVAL_NANOS);
+        }
+    }
+
+    /** Called when a leadership ends. Returns true if this class has ended it. */
+    public boolean takeDismissal() {
+        boolean wasDismissed = dismissed == peer.leader;
+        dismissed = null;
+        return wasDismissed;
+    }
+
+    /**
+     * Gives up once this leader has been without its lease for so long that it has disconnected every client. With the
+     * Kubernetes tutorial's syncLimit, it would stay for an hour.
+     */
+    boolean checkLapse(long lapsedMs, ZooKeeperServer server, Supplier<List<LearnerHandler>> learners) {
+        if (lapsedMs < server.getMaxSessionTimeout()) return false;
+        LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
+        learners.get().forEach(Link::disconnect);
+        return true;
+    }
+
+    /** No write commits while the log is full, so a leader whose log hangs gives way if the others can do without it. */
+    public boolean checkStalledLog(long stalledMs, Leader leader, LeaseKeeper lease) {
+        if (stalledMs <= getStallLimitMs() || leader.getLearners().isEmpty() || lease.isLeaderNeeded()) return false;
+        LOG.warn("This leader gives way, because its transaction log has stalled");
+        disconnectLearners();
+        return true;
+    }
+
+    /**
+     * A learner that has logged an outstanding transaction stays away until it commits (TrackedDatabase.truncateLog). If
+     * this leader's log hangs, that may take the learner's own acknowledgement, so the others must elect a new leader.
+     */
+    public synchronized void checkLearnerAhead(long zxid, LongPredicate isOutstanding) {
+        if (!isOutstanding.test(zxid)) return;
+        long nowMs = Time.currentElapsedTime();
+        if (!isOutstanding.test(awaitedZxid)) {
+            awaitedZxid = zxid;
+            awaitedSinceMs = nowMs;
+        } else if (nowMs - awaitedSinceMs > getStallLimitMs()) {
+            LOG.warn(
+                    "This leader gives way, because it cannot commit the transaction 0x{}",
+                    Long.toHexString(awaitedZxid));
+            awaitedSinceMs = nowMs;
+            start();
+        }
+    }
+
+    private long getStallLimitMs() {
+        return Math.min(peer.getSyncLimitMs(), MAX_STALL_MS);
+    }
+}

@@ -1,0 +1,2 @@
+/** Divides the heap, and measures what takes it. */
+package zkentrypoint.heap;

@@ -1,0 +1,120 @@
+package zkentrypoint.server;
+
+import java.io.IOException;
+import java.util.Map;
+import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.Election;
+import org.apache.zookeeper.server.quorum.Leader;
+import zkentrypoint.database.TrackedDatabase;
+import zkentrypoint.database.Truncation;
+import zkentrypoint.failover.ElectionWatch;
+import zkentrypoint.failover.Member;
+import zkentrypoint.flow.WrongData;
+import zkentrypoint.support.Daemons;
+import zkentrypoint.support.Supervisor;
+
+/**
+ * A QuorumPeer that uses the extension's database, election and leader, and starts the extension's threads.
+ *
+ * <p>Threads: the main thread configures it before it starts. After that, only its own thread writes its fields.
+ */
+final class ExtendedPeer extends Member {
+    ExtendedPeer() throws SaslException {}
+
+    /** QuorumPeer.start loads the database, which may already need an answer from the supervisor. */
+    @Override
+    public synchronized void start() {
+        Supervisor.listen(Map.of(
+                "step-down", stepDown::start,
+                "refuse-clients", () -> WrongData.setRefusesClients(true),
+                "admit-clients", () -> WrongData.setRefusesClients(false)));
+        super.start();
+    }
+
+    @Override
+    public void run() {
+        Daemons.start("DeadNodeWatch", deadNodeWatch);
+        Daemons.start("ElectionWatch", new ElectionWatch(this));
+        super.run();
+    }
+
+    @Override
+    protected synchronized void setLeader(Leader newLeader) {
+        if (lease != null) candidacy.recordEndOfLeadership(lease, stepDown.takeDismissal());
+        lease = newLeader == null ? null : ((ExtendedLeader) newLeader).server.lease;
+        super.setLeader(newLeader);
+    }
+
+    /**
+     * The rest of Leader.shutdown can wait for a slow volume. If this server still claimed to lead meanwhile, its followers
+     * could keep sending each other back to it (FastLeaderElection.checkLeader).
+     */
+    @Override
+    public void closeAllConnections() {
+        super.closeAllConnections();
+        synchronized (this) {
+            if (leader != null && !isReconfigStateChange()) setPeerState(ServerState.LOOKING);
+        }
+    }
+
+    @Override
+    public void setZabState(ZabState state) {
+        if (state == ZabState.BROADCAST) {
+            deadNodeWatch.recordStartOfService();
+            candidacy.recordStartOfService();
+            if (follower != null) LogBacklog.limit(follower, this);
+            if (observer != null && getSyncEnabled()) LogBacklog.limit(observer, this);
+        }
+        super.setZabState(state);
+    }
+
+    Truncation getTruncation() {
+        return ((TrackedDatabase) getZkDb()).truncation;
+    }
+
+    @Override
+    public void setAcceptedEpoch(long epoch) throws IOException {
+        getTruncation().acceptEpoch();
+        super.setAcceptedEpoch(epoch);
+    }
+
+    @Override
+    public void setCurrentEpoch(long epoch) throws IOException {
+        getTruncation().finish(() -> super.setCurrentEpoch(epoch));
+    }
+
+    /**
+     * This is the zxid in the server's vote (FastLeaderElection.getInitLastLoggedZxid), and the one from which it asks to
+     * be synced (Learner.registerWithLeader).
+     */
+    @Override
+    public long getLastLoggedZxid() {
+        if (getPeerState() != ServerState.LOOKING && getTruncation().needsSnapshot()) return -1;
+        long zxid = super.getLastLoggedZxid();
+        return candidacy.yieldsTies() && zxid > 0 ? zxid - 1 : zxid;
+    }
+
+    /** Replaces the new, empty database that QuorumPeerMain.runFromConfig passes. */
+    @Override
+    public void setZKDatabase(ZKDatabase unused) {
+        super.setZKDatabase(new TrackedDatabase(getTxnFactory(), this, this::releaseLearners));
+    }
+
+    /** Leader.shutdown disconnects the learners last. They can elect another leader while it waits. */
+    private void releaseLearners() {
+        if (leader != null) stepDown.start();
+    }
+
+    @Override
+    protected Election makeLEStrategy() {
+        return new SupervisedElection(super.makeLEStrategy(), this);
+    }
+
+    @Override
+    protected Leader makeLeader(FileTxnSnapLog files) throws IOException {
+        ExtendedLeaderServer server = new ExtendedLeaderServer(files, this, (TrackedDatabase) getZkDb());
+        return new ExtendedLeader(this, server);
+    }
+}

@@ -1,0 +1,95 @@
+package zkentrypoint.server;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.InputArchive;
+import org.apache.jute.Record;
+import org.apache.zookeeper.server.quorum.Learner;
+import org.apache.zookeeper.server.quorum.QuorumPacket;
+import zkentrypoint.database.BoundedDatabase;
+import zkentrypoint.heap.ArraySize;
+import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.SizedTransaction;
+import zkentrypoint.support.ZooKeeperInternals;
+
+/**
+ * The transactions that a member has taken on, but not yet flushed to its log. A quorum commits without this member,
+ * so the limits on clients do not keep these from filling the heap of a member whose volume is slower than the others.
+ *
+ * <p>Threads: only the one that proposes transactions, or that reads them from the leader. Any thread may read the
+ * volatile fields.
+ */
+final class LogBacklog {
+    /** The objects around a transaction. */
+    static final int OVERHEAD_BYTES = 256;
+
+    static final int POLL_INTERVAL_MS = 5;
+
+    private final BoundedDatabase database;
+    private final Queue<SizedTransaction> entries = new ArrayDeque<>();
+    private volatile long totalBytes;
+    private volatile long lastZxid;
+
+    LogBacklog(BoundedDatabase database) {
+        this.database = database;
+        // The total is updated only by the next transaction, which may never come.
+        HeapShare.LOG_BACKLOG.track(() -> database.getFlushedZxid() < lastZxid ? totalBytes : 0);
+    }
+
+    /** Stops reading from the leader while the log is behind. Only the thread of the learner may call this. */
+    static void limit(Learner learner, ExtendedPeer peer) {
+        ZooKeeperInternals.setInput(learner, new LimitedInput(ZooKeeperInternals.getInput(learner), peer));
+    }
+
+    /** Adds a transaction that is on its way to the log. */
+    void add(long zxid, long bytes) {
+        entries.add(new SizedTransaction(zxid, OVERHEAD_BYTES + bytes));
+        totalBytes += OVERHEAD_BYTES + bytes;
+        lastZxid = zxid;
+    }
+
+    boolean isFull() {
+        long flushedZxid = database.getFlushedZxid();
+        while (!entries.isEmpty() && entries.element().zxid() <= flushedZxid) {
+            totalBytes -= entries.remove().bytes();
+        }
+        return totalBytes > HeapShare.LOG_BACKLOG.getLimitBytes();
+    }
+
+    static void pause() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
+    }
+
+    /** ZooKeeper only calls readRecord on this archive. */
+    private static final class LimitedInput extends BinaryInputArchive {
+        private final InputArchive input;
+        private final ExtendedPeer peer;
+        private final LogBacklog backlog;
+
+        LimitedInput(InputArchive input, ExtendedPeer peer) {
+            super(null);
+            this.input = input;
+            this.peer = peer;
+            backlog = new LogBacklog((BoundedDatabase) peer.getActiveServer().getZKDatabase());
+        }
+
+        /** A learner that does not read would not notice that it has lost its leader, so the wait ends after syncLimit. */
+        @Override
+        public void readRecord(Record record, String tag) throws IOException {
+            for (long waitedMs = 0; backlog.isFull() && peer.isRunning(); waitedMs += POLL_INTERVAL_MS) {
+                if (waitedMs > peer.getSyncLimitMs())
+                    throw new IOException("The transaction log of this member has stalled");
+                pause();
+            }
+            input.readRecord(record, tag);
+            QuorumPacket packet = (QuorumPacket) record;
+            if (packet.getType() == ZooKeeperInternals.PROPOSAL || packet.getType() == ZooKeeperInternals.INFORM) {
+                backlog.add(packet.getZxid(), ArraySize.of(packet.getData().length));
+            }
+        }
+    }
+}

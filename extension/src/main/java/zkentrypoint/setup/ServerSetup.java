@@ -1,0 +1,34 @@
+package zkentrypoint.setup;
+
+import org.apache.zookeeper.server.ResponseCache;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import zkentrypoint.database.BoundedDatabase;
+import zkentrypoint.flow.BoundedResponseCache;
+import zkentrypoint.heap.HeapShare;
+import zkentrypoint.support.ZooKeeperInternals;
+
+/**
+ * Bounds the caches of the servers that ZooKeeper creates itself. The connection factories call it, because every kind
+ * of server passes through them.
+ */
+public final class ServerSetup {
+    private ServerSetup() {}
+
+    /** Call this before a standalone server loads its data. */
+    public static void prepareStandalone(ZooKeeperServer server) {
+        if (server.getZKDatabase() != null) return;
+        server.setZKDatabase(new BoundedDatabase(server.getTxnLogFactory()));
+    }
+
+    /** Call this for each new connection. The server is null if the member has no quorum. */
+    public static synchronized void boundResponseCaches(ZooKeeperServer server) {
+        if (server == null) return;
+        ResponseCache data = server.getReadResponseCache();
+        ResponseCache children = server.getGetChildrenResponseCache();
+        if (data == null || children == null || data instanceof BoundedResponseCache) return;
+        BoundedResponseCache boundedData = new BoundedResponseCache(data.getCacheSize(), "getData");
+        BoundedResponseCache boundedChildren = new BoundedResponseCache(children.getCacheSize(), "getChildren");
+        HeapShare.RESPONSE_CACHES.track(() -> boundedData.getBytes() + boundedChildren.getBytes());
+        ZooKeeperInternals.setResponseCaches(server, boundedData, boundedChildren);
+    }
+}

@@ -1,0 +1,2 @@
+/** Selects the connection factories, and prepares the servers that ZooKeeper creates itself. */
+package zkentrypoint.setup;

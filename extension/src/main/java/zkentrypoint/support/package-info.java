@@ -1,0 +1,2 @@
+/** Threads, logging, the channel to the supervisor, and access to ZooKeeper's private fields. */
+package zkentrypoint.support;

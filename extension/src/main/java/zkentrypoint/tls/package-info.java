@@ -1,0 +1,2 @@
+/** Makes TLS connections cheap, and paces their handshakes. */
+package zkentrypoint.tls;

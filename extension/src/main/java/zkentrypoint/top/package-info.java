@@ -1,0 +1,2 @@
+/** Samples the clients for {@code zk-entrypoint top}. */
+package zkentrypoint.top;
