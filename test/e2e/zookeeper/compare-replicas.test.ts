@@ -181,11 +181,7 @@ describe('the comparison of the replicas', () => {
 
       // With the second member marked too and the third down, clients have nowhere else to go.
       await stop(...others);
-      for (const name of ['data/version-2', 'datalog/version-2']) {
-        rmSync(join(others[0].directory, name), { recursive: true });
-        cpSync(join(odd.directory, name), join(others[0].directory, name), { recursive: true });
-      }
-      forgetReach(others[0]);
+      cpSync(join(odd.directory, 'data', DATA_MARK_FILE), join(others[0].directory, 'data', DATA_MARK_FILE));
       others[0].start();
       await expect.poll(readFromOdd).toBe('wrong');
     },
