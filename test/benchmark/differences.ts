@@ -10,6 +10,7 @@ interface Removal {
 
 export const DIFFERENCES = {
   extension: { variables: { ZK_EXTENSION: 'false' } },
+  'log-sync': { variables: { ZK_EXTRA_CONFIG: 'snapshotSizeFactor=-1' } },
   'dead-node-detection': { variables: { ZK_DEAD_NODE_DETECTION: 'false' } },
   'dynamic-membership': { variables: { ZK_MEMBERSHIP: 'static' } },
   // zk-entrypoint does not limit the young generation if the user's flags have -Xmx.

@@ -28,27 +28,6 @@ const BENCHMARK_NAMES = [
 
 export type BenchmarkName = (typeof BENCHMARK_NAMES)[number];
 
-/**
- * The benchmarks that `--only` selects by number, starting at 1. A removed benchmark keeps its position and
- * is listed by its title.
- */
-const BENCHMARKS_BY_NUMBER: readonly (BenchmarkName | { readonly removed: string })[] = [
-  'exec',
-  'start',
-  { removed: 'startup time of a container' },
-  'end',
-  'idle',
-  'probes',
-  { removed: '100,000 HTTP probes' },
-  { removed: 'pipelined requests that are never read' },
-  { removed: '1,000 probes of a real server' },
-  { removed: 'status with unresponsive members' },
-  'image',
-  'scaling',
-  { removed: '10,000 scrapes' },
-  'start',
-];
-
 /** These take longer than all others together, or need root, so they run only on request. */
 const ON_REQUEST: readonly BenchmarkName[] = [
   'restore-exec',
@@ -104,8 +83,6 @@ const ZNODE_COUNTS_BY_BENCHMARK = [
 
 export interface BenchFlags {
   readonly names: readonly BenchmarkName[];
-  /** The titles of the removed benchmarks that `--only` selects. */
-  readonly removed: readonly string[];
   readonly quick: boolean;
   readonly json: boolean;
   readonly znodeCounts: readonly number[];
@@ -121,7 +98,6 @@ export function parseBenchFlags(args: string[]): BenchFlags {
     args,
     allowPositionals: true,
     options: {
-      only: { type: 'string' },
       quick: { type: 'boolean', default: false },
       output: { type: 'string', default: 'text' },
       znodes: { type: 'string', multiple: true },
@@ -132,7 +108,7 @@ export function parseBenchFlags(args: string[]): BenchFlags {
   });
   if (values.output !== 'text' && values.output !== 'json')
     throw new Error(`invalid value "${values.output}" for --output: expected text or json`);
-  const selected = [...positionals.map(parseName), ...(values.only?.split(',').map(parseNumber) ?? [])];
+  const selected = positionals.map(parseName);
   for (const [flag, names] of Object.entries(BENCHMARKS_BY_FLAG))
     if (Object.hasOwn(values, flag) && !names.some((name) => selected.includes(name)))
       throw new Error(`--${flag} applies only to these benchmarks: ${names.join(', ')}`);
@@ -142,7 +118,6 @@ export function parseBenchFlags(args: string[]): BenchFlags {
     names: BENCHMARK_NAMES.filter((name) =>
       selected.length === 0 ? !ON_REQUEST.includes(name) : selected.includes(name),
     ),
-    removed: selected.filter((entry) => typeof entry !== 'string').map(({ removed }) => removed),
     quick: values.quick,
     json: values.output === 'json',
     znodeCounts: (values.znodes ?? defaultZnodeCounts).map(parseZnodeCount),
@@ -165,15 +140,6 @@ function parseDifferences(text: string): DifferenceName[] {
   if (selected.length === 0)
     throw new Error(`invalid value "${text}" for --without: expected each, or one of ${names.join(', ')}`);
   return selected;
-}
-
-function parseNumber(text: string): (typeof BENCHMARKS_BY_NUMBER)[number] {
-  const entry = /^\d+$/.test(text) ? BENCHMARKS_BY_NUMBER[Number(text) - 1] : undefined;
-  if (entry === undefined)
-    throw new Error(
-      `invalid value "${text}" for --only: expected numbers from 1 to ${BENCHMARKS_BY_NUMBER.length}`,
-    );
-  return entry;
 }
 
 function parseZnodeCount(text: string): number {

@@ -61,7 +61,7 @@ const setup: Setup = {
   program: join(import.meta.dirname, '../../bin/zk-entrypoint'),
   scaleRounds: (rounds) => (flags.quick ? Math.ceil(rounds / 2) : rounds),
 };
-const rows: Row[] = flags.removed.map((what) => ({ what, why: 'this benchmark no longer exists' }));
+const rows: Row[] = [];
 for (const name of flags.names) {
   console.error(`bench: ${name}`);
   try {

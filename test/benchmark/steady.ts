@@ -23,6 +23,7 @@ import { createTlsSetup, type TlsSetup } from './tls.ts';
 import { SteadyWriter } from './write-load.ts';
 
 const LIGHT_WRITES_PER_SECOND = 200;
+const LIGHT_REJOINS = 3;
 const WARM_UP_MS = 15_000;
 /** How long a member is down before it restarts, and how long the ensemble then settles. */
 const PAUSE_MS = 3_000;
@@ -150,8 +151,12 @@ async function runAlone(side: Side, dataSet: DataSet): Promise<void> {
       await underLoad(LIGHT_WRITES_PER_SECOND, async () => {
         const leader = await ensemble.leader();
         const follower = members.find((member) => member !== leader) as LocalMember;
-        await stop(follower);
-        return [['lightRejoin', await measureRejoin(ensemble, follower)]];
+        const samples: Samples = [];
+        while (samples.length < LIGHT_REJOINS) {
+          await stop(follower);
+          samples.push(['lightRejoin', await measureRejoin(ensemble, follower)]);
+        }
+        return samples;
       });
     await underLoad('full', async (writer) => {
       await sleep(WARM_UP_MS);

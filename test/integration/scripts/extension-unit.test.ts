@@ -21,5 +21,7 @@ it.runIf(hasMaven)('the Java extension is formatted', async () => {
 });
 
 it.runIf(hasMaven)('the unit tests of the Java extension pass', async () => {
-  expect(await runMaven('test')).toMatch(/Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/);
+  expect(await runMaven('test')).toMatch(
+    /Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/,
+  );
 });

@@ -9,19 +9,7 @@ describe('the arguments of scripts/bench', () => {
     expect(names).not.toContain('size');
   });
 
-  it('--only selects benchmarks by number, and reports the number of a deleted benchmark as removed', () => {
-    expect(parseBenchFlags(['--quick', '--only', '14,2,1,13', '--output', 'json'])).toMatchObject({
-      names: ['start', 'exec'],
-      removed: ['10,000 scrapes'],
-      quick: true,
-      json: true,
-    });
-    expect(parseBenchFlags(['--only', '3']).names).toEqual([]);
-  });
-
   it.each([
-    ['--only 0', '--only'],
-    ['--only 1,15', '--only'],
     ['--output yaml', '--output'],
     ['steady --without gc', '--without'],
     ['size --without xms', 'only to these benchmarks: steady'],

@@ -230,7 +230,7 @@ public final class DatabaseScenarios {
     ByteArrayOutputStream questions = new ByteArrayOutputStream();
     System.setErr(new PrintStream(questions));
     System.setIn(new ByteArrayInputStream("1 yes\n2 yes\n3 yes\n".getBytes()));
-    Supervisor.listen(null);
+    zkentrypoint.support.Supervisor.listen(java.util.Map.of());
     apply(create("/a", 0));
     files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
     apply(create("/b", 0));
@@ -323,7 +323,7 @@ public final class DatabaseScenarios {
   /** The leader is elected again while the learner reconnects. A second attempt must not follow. */
   String truncateInAnotherEpoch() throws Exception {
     Truncation truncation = ((TrackedDatabase) database).truncation;
-    truncation.request(zxid);
+    truncation.request(zxid, zxid, -1, () -> true);
     truncation.recordDisconnect();
     try {
       truncation.acceptEpoch();
