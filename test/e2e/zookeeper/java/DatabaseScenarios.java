@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -34,6 +35,7 @@ import org.apache.zookeeper.txn.MultiTxn;
 import org.apache.zookeeper.txn.SetDataTxn;
 import org.apache.zookeeper.txn.Txn;
 import org.apache.zookeeper.txn.TxnHeader;
+import zkentrypoint.support.Supervisor;
 
 /**
  * Drives the extension's database through orders of events that a running ensemble reaches only by chance, and prints the outcome.
@@ -230,7 +232,7 @@ public final class DatabaseScenarios {
     ByteArrayOutputStream questions = new ByteArrayOutputStream();
     System.setErr(new PrintStream(questions));
     System.setIn(new ByteArrayInputStream("1 yes\n2 yes\n3 yes\n".getBytes()));
-    zkentrypoint.support.Supervisor.listen(java.util.Map.of());
+    Supervisor.listen(Map.of());
     apply(create("/a", 0));
     files.save(database.getDataTree(), database.getSessionWithTimeOuts(), true);
     apply(create("/b", 0));

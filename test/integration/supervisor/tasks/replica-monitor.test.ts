@@ -32,7 +32,7 @@ vi.mock('../../../../src/quorum/io/local-server.ts', () => ({
 const mark: DataMark = { zxid: '0x90', basis: 'digest', detail: 'another digest' };
 const odd = { result: 'different', basis: mark.basis, detail: mark.detail, isOdd: true } as const;
 const context = {
-  state: { member: { config: { settings: {}, ensemble: { myid: 1 } } }, volume: {} },
+  state: { member: { peers: [], config: { settings: {}, ensemble: { myid: 1 } } }, volume: {} },
   log: { write: () => {} },
   signal: new AbortController().signal,
 } as never;
