@@ -155,12 +155,12 @@
 {{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set %[2]snameOverride=%[3]s-helm,%[2]sfullnameOverride=%[4]s" . (include "zk-entrypoint.valuePrefix" $) $.Chart.Name (include "zookeeper.fullname" $)) }}
 {{- end }}
 {{- end }}
+{{- $problems = append $problems (include "zk-entrypoint.describeQuorumSecretChange" .) }}
 {{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
 {{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
 {{- else }}
 {{- $problems = append $problems (include "zk-entrypoint.describeRename" .) }}
 {{- $problems = append $problems (include "zk-entrypoint.describeDowngrade" .) }}
-{{- $problems = append $problems (include "zk-entrypoint.describeDroppedQuorumSecret" .) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
 {{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}

@@ -26,6 +26,7 @@
 {{- $namespace := .Release.Namespace }}
 {{- if and (include "zk-entrypoint.wantsQuorumSecret" .) (include "zk-entrypoint.seesCluster" .) (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
 {{- $found := lookup "v1" "Secret" $namespace (include "zk-entrypoint.quorumSecretName" .) }}
+{{- $found = or $found (lookup "apps/v1" "StatefulSet" $namespace (print $name "-observer")) }}
 {{- /* An upgrade can be rolled back to a chart without the password. */}}
 {{- $found = or $found (and .Release.IsUpgrade (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name))) }}
 {{- range until (int .Values.replicaCount) }}
@@ -44,16 +45,25 @@
 {{- end }}
 {{- end }}
 
-{{- /* Describes an upgrade after which a restarted member could not log in to the others. */}}
-{{- define "zk-entrypoint.describeDroppedQuorumSecret" -}}
+{{- /* Describes an upgrade that drops or adds the password, after which a restarted member could not join the others. */}}
+{{- define "zk-entrypoint.describeQuorumSecretChange" -}}
 {{- $secret := include "zk-entrypoint.quorumSecretName" . }}
+{{- $path := printf "%sauth.quorum" (include "zk-entrypoint.valuePrefix" .) }}
 {{- $quorum := .Values.auth.quorum }}
-{{- if not (or (include "zk-entrypoint.readsQuorumSecret" .) (and (eq $quorum.existingSecret $secret) (eq $quorum.user "zk"))) }}
+{{- $reads := include "zk-entrypoint.readsQuorumSecret" . }}
+{{- $takesOver := and (eq $quorum.existingSecret $secret) (eq $quorum.user "zk") (ne $quorum.mode "accept") }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .) }}
+{{- $pod := .spec.template.spec }}
 {{- $hasPeers := or (gt (int .spec.replicas) 1) $.Values.observers.replicaCount }}
-{{- if and $hasPeers (contains (quote $secret) (toJson (first .spec.template.spec.containers).env)) (lookup "v1" "Secret" $.Release.Namespace $secret) -}}
+{{- $drops := and (not $reads) (not $takesOver) (contains (quote $secret) (toJson (first $pod.containers).env)) }}
+{{- $adds := and $reads (not (contains (quote $secret) (toJson $pod))) }}
+{{- if and $hasPeers (or $drops $adds) (lookup "v1" "Secret" $.Release.Namespace $secret) }}
+{{- if $adds -}}
+the members run without the password in the Secret {{ $secret }}, so a member that reads it could not rejoin.
+  Delete that Secret, or set {{ $path }}.generatePassword=false.
+{{- else -}}
 the members log in to each other with the password in the Secret {{ $secret }}, so a member with these values could not rejoin.
-  To keep that password, set {{ include "zk-entrypoint.valuePrefix" $ }}auth.quorum to { enabled: true, user: zk, existingSecret: {{ $secret }} }.
+  To keep that password, set {{ $path }} to { enabled: true, user: zk, existingSecret: {{ $secret }}, mode: require }.
   To change or remove it, see docs/authentication.md#the-members-password.
 {{- end }}
 {{- end }}

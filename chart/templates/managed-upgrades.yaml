@@ -21,7 +21,8 @@
 {{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "upgrade") | fromYaml }}
 {{- $preflight := printf "%s-preflight" $set }}
 {{- $mayStop := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (list $preflight) "verbs" (list "patch") }}
-{{- $wantsSecret := include "zk-entrypoint.wantsQuorumSecret" . }}
+{{- /* With a cluster, the templates decide about the password themselves. */}}
+{{- $wantsSecret := and (not (include "zk-entrypoint.seesCluster" .)) (include "zk-entrypoint.wantsQuorumSecret" .) }}
 {{- $mayCreate := and $wantsSecret (dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "create")) }}
 {{- $hook := merge (dict "helm.sh/hook" (ternary "pre-upgrade" "pre-upgrade,pre-rollback" (empty $checksRollback)) "helm.sh/hook-weight" "-4") $deletion }}
 {{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rules" (compact (list $mayStop $mayCreate))) }}

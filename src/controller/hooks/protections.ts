@@ -27,6 +27,6 @@ export async function checkProtections(session: Session, name: string, wanted: s
 /** Checks that no member runs or is about to, so that all get the password (chart/templates/_quorum-password.tpl). */
 export async function isNewEnsemble(session: Session, name: string): Promise<boolean> {
   const { statefulsets, pods } = await readWorkloads(session, name);
-  const pattern = new RegExp(`^${RegExp.escape(name)}(-\\d+)?$`);
+  const pattern = new RegExp(`^${RegExp.escape(name)}(-observer)?(-\\d+)?$`);
   return ![...statefulsets, ...pods].some((each) => pattern.test(getName(each)));
 }

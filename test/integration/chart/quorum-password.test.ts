@@ -57,16 +57,32 @@ describe.skipIf(HELM_PATH === '')("the members' password", () => {
     { extraEnvVars: [{ name: 'ZK_ENSEMBLE', value: 'a;b;c' }] },
     { extraEnvVarsSecret: 'mine' },
   ])('is not generated with %j', async (values) => {
-    const objects = await render({ ...values, 'managedUpgrades.enabled': true }, []);
-    expect(listSecrets(objects)).toEqual([]);
+    expect(listSecrets(await render(values, []))).toEqual([]);
+    const objects = await render({ ...values, 'managedUpgrades.enabled': true });
     expect(readEnvironment(objects, objects, 'zoo-zookeeper-prepare')).not.toHaveProperty(
       'UPGRADE_QUORUM_SECRET',
     );
   });
 
+  it('is left to the Job only without a cluster', async () => {
+    const readJob = async (live?: KubernetesObject[]) => {
+      const objects = await render({ 'managedUpgrades.enabled': true }, live);
+      return readEnvironment(objects, objects, 'zoo-zookeeper-prepare');
+    };
+    expect(await readJob()).toHaveProperty('UPGRADE_QUORUM_SECRET');
+    expect(await readJob([])).not.toHaveProperty('UPGRADE_QUORUM_SECRET');
+  });
+
+  it('is not taken from a leftover Secret while the members run without it', async () => {
+    const without = { 'auth.quorum.generatePassword': false };
+    const live = [...(await render(without)), ...listSecrets(await render({}, []))];
+    await expect(render({}, live, '--is-upgrade')).rejects.toThrow('Delete that Secret');
+    await render(without, live, '--is-upgrade');
+  });
+
   it('cannot be dropped while the members use it, but can be taken over', async () => {
     const installed = await render({}, []);
-    for (const values of [{ ...OWN, 'auth.quorum.mode': 'accept' }, JAAS])
+    for (const values of [{ ...OWN, 'auth.quorum.existingSecret': SECRET, 'auth.quorum.mode': 'accept' }, OWN, JAAS])
       await expect(render(values, installed, '--is-upgrade')).rejects.toThrow(`existingSecret: ${SECRET}`);
     await render({ ...OWN, 'auth.quorum.existingSecret': SECRET }, installed, '--is-upgrade');
     await render(OWN, await render({}), '--is-upgrade');
@@ -84,6 +100,7 @@ it.each([
   ],
   [[{ kind: 'StatefulSet', spec: {}, metadata: { name: 'zk' } }], false],
   [[{ kind: 'Pod', metadata: { name: 'zk-1' } }], false],
+  [[{ kind: 'Pod', metadata: { name: 'zk-observer-0' } }], false],
 ])('the Job before a sync takes zk beside %j for new: %s', async (items, isNew) => {
   const session = { cluster: { get: async () => parseResources({ items }) }, now: Date.now };
   expect(await isNewEnsemble(session as never, 'zk')).toBe(isNew);
