@@ -44,8 +44,7 @@ terminationGracePeriodSeconds: 0
 containers:
   - name: controller
     image: {{ include "zk-entrypoint.upgradeImage" .root }}
-    command: {{ include "zk-entrypoint.earlierImagesCommand" .root }}
-    args: [zk-entrypoint, controller, {{ quote $set }}, --timeout={{ $values.managedUpgrades.timeout }}, --observers={{ int $values.observers.replicaCount }}]
+    command: [zk-entrypoint, controller, {{ quote $set }}, --timeout={{ $values.managedUpgrades.timeout }}, --observers={{ int $values.observers.replicaCount }}]
     env:
       - { name: UPGRADE_CHECKSUM, value: {{ quote .checksum }} }
     # Unlike a readiness probe, this one costs nothing once it has passed.

@@ -117,7 +117,7 @@
 {{- end }}
 {{- end }}
 {{- else }}
-{{- /* Charts up to f747e274 kept no record. Users set the size in values, and may patch the other fields. */}}
+{{- /* Another chart, such as Bitnami's, kept no record. Users set the size in values, and may patch the other fields. */}}
 {{- $defaults := .root.Files.Get "files/defaults.json" | fromJson }}
 {{- range $path, $_ := $patchable }}
 {{- $default := include "zk-entrypoint.valueAt" (dict "in" $defaults "path" $path) }}

@@ -22,12 +22,6 @@ helm.sh/hook-output-log-policy: hook-failed
 {{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" .labels "spec" .spec "overrides" .root.Values.upgradeCheck "copiesAnnotations" .copiesAnnotations) | trim }}
 {{- end }}
 
-{{- /* The `command` of these pods, as JSON. It runs the command line in their `args`, and is needed only for earlier images. */}}
-{{- define "zk-entrypoint.earlierImagesCommand" -}}
-{{- $script := .Files.Get "files/earlier-images.sh" | replace "ROLLOUT_TIMEOUT" .Values.managedUpgrades.timeout }}
-{{- list "sh" "-c" (regexReplaceAll `(?m)^ *#.*\n` $script "") "earlier-images" | toJson }}
-{{- end }}
-
 {{- /* The image that runs the controller and `zk-entrypoint upgrade-step`. */}}
 {{- define "zk-entrypoint.upgradeImage" -}}
 {{ .Values.managedUpgrades.image | default (include "zk-entrypoint.image" .) }}

@@ -77,8 +77,8 @@ spec:
 {{- end }}
 
 {{- range $jobs }}
-{{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" $) "command" (include "zk-entrypoint.earlierImagesCommand" $ | fromJsonArray) }}
-{{- $container = merge $container (dict "args" (concat (list "zk-entrypoint" "upgrade-step") (.args | default list))) (pick . "env") }}
+{{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" $) }}
+{{- $container = merge $container (dict "command" (concat (list "zk-entrypoint" "upgrade-step") (.args | default list))) (pick . "env") }}
 {{- $spec := .spec | default (dict "serviceAccountName" .account "containers" (list $container)) }}
 {{- /* The waiting Job needs the label too, but on its pod it would match the controller's selector. */}}
 {{- $jobLabels := merge (dict "zk-upgrade-of" $set) .labels }}
@@ -144,8 +144,7 @@ containers:
   - name: watch
     image: {{ $image | default (include "zk-entrypoint.image" .root) }}
     imagePullPolicy: IfNotPresent
-    command: {{ include "zk-entrypoint.earlierImagesCommand" .root }}
-    args: [zk-entrypoint, upgrade-step, watch-image, {{ quote $set }}]
+    command: [zk-entrypoint, upgrade-step, watch-image, {{ quote $set }}]
   - name: new-image
     command: [zk-entrypoint, --version]
 {{- end }}

@@ -92,8 +92,7 @@ initContainers:
 {{- end }}
 containers:
   - name: check
-    command: {{ include "zk-entrypoint.earlierImagesCommand" $root }}
-    args: [zk-entrypoint, check, --before-rollout, {{ $limits.memory | default 0 | toJson | trimAll "\"" | print "--memory-limit=" | quote }}]
+    command: [zk-entrypoint, check, --before-rollout, {{ $limits.memory | default 0 | toJson | trimAll "\"" | print "--memory-limit=" | quote }}]
     env:
       {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" $env) | nindent 6 }}
     envFrom:

@@ -10,7 +10,7 @@ import {
   parseOtherChartValues,
   updateChartReadme,
 } from './chart-reference.ts';
-import { renderErrorsPage, renderRetiredCodesPage } from './errors-page.ts';
+import { renderErrorsPage } from './errors-page.ts';
 
 const resolveInRepository = (name: string) => new URL(`../../${name}`, import.meta.url);
 const valuesYaml = readFileSync(resolveInRepository('chart/values.yaml'), 'utf8');
@@ -23,7 +23,6 @@ const otherChartValues = parseOtherChartValues(
 const generatedFiles = {
   'docs/settings.md': renderSettingsPage(),
   'docs/errors.md': renderErrorsPage(),
-  'docs/retired-codes.md': renderRetiredCodesPage(),
   'chart/values.schema.json': generateChartSchema(chartValues, otherChartValues),
   'chart/files/defaults.json': generateChartDefaults(valuesYaml),
   'chart/files/keys.json': generateChartKeys(chartValues, otherChartValues),
@@ -36,7 +35,7 @@ const generatedFiles = {
     otherChartValues,
   ),
   'chart/files/job.sh': readFileSync(
-    resolveInRepository('image/kubernetes/components/backup/job.sh'),
+    resolveInRepository('image/kubernetes/components/backup-pvc/job.sh'),
     'utf8',
   ),
   ...generateRuleCopies(readFileSync(resolveInRepository('image/monitoring/zookeeper-rules.yaml'), 'utf8')),

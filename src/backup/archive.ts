@@ -54,8 +54,6 @@ const ManifestSchema = v.object({
   isCommitted: v.boolean(),
   /** True if the archive ends before the member's data did (`backup --until`). `takenAt` is then the time of its end. */
   isPartial: v.optional(v.boolean()),
-  /** True in the temporary archive that `kubectl zk recover` exports from the member with the newest data. */
-  isRecovery: v.optional(v.boolean()),
   files: listOf(ArchivedFileSchema, 10_000),
 });
 

@@ -40,25 +40,12 @@ export function describeOtherRestores(
   peers: readonly HeldPeer[],
 ): string[] {
   const ownHistory = deriveRestoredHistoryId(archiveId, epoch);
-  return peers.flatMap((peer) => {
-    const { pod, history, restored, unservedSince } = peer;
-    if (isRestoredByEarlierVersion(peer))
-      return `warning: ${pod} was restored by an earlier version of zk-entrypoint, and does not match this member; run this image there, and restore this archive there too`;
+  return peers.flatMap(({ pod, history, restored, unservedSince }) => {
     if (unservedSince === undefined || history === ownHistory) return [];
     return restored < epoch
       ? `warning: ${pod} has an earlier restore that does not match this one; restore this archive there too`
       : `warning: ${pod} was restored at the same time, and does not match this member; run this command again`;
   });
-}
-
-/** Earlier versions do not report `isHistoryConfirmed`, and their history id does not say which archive they restored. */
-function isRestoredByEarlierVersion({
-  history,
-  isHistoryConfirmed,
-  isDifferent,
-  restored,
-}: HeldData): boolean {
-  return isDifferent && isHistoryConfirmed === undefined && history === deriveRestoredHistoryId('', restored);
 }
 
 /** Tells the operator how to continue after one member has restored an archive. `without` names the excluded members. */

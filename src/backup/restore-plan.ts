@@ -29,7 +29,7 @@ export interface RestorePlanInput {
   readonly of: string | undefined;
   readonly atMs: number | undefined;
   readonly source: string | undefined;
-  /** True for `kubectl zk recover`. Saved shell plugins do not say so, but the archive that they export does. */
+  /** True for `kubectl zk recover`. */
   readonly isRecovery?: boolean | undefined;
   readonly nowMs: number;
 }
@@ -69,8 +69,7 @@ export function planRestore(input: RestorePlanInput): RestorePlanResult {
     .map(({ epoch }) => epoch);
   const epoch = resumed?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, ...knownEpochs), nowMs);
   const pendingReports = reports.filter((report) => report.epoch < epoch);
-  const recoveredZxid =
-    input.isRecovery || archive.manifest.isRecovery ? archive.manifest.last.zxid : undefined;
+  const recoveredZxid = input.isRecovery ? archive.manifest.last.zxid : undefined;
   return {
     plan: {
       id: archive.id,
@@ -117,7 +116,7 @@ export function identifyParticipants(
 
 /**
  * Checks that a plan was made for this member. Each step is a separate `kubectl exec`, which reaches the pod of the
- * same name in another cluster if the current context has changed. Earlier versions report no fingerprint.
+ * same name in another cluster if the current context has changed.
  */
 export function isPlanForMember(
   plan: Pick<RestorePlan, 'ensemble' | 'pods'>,
@@ -126,7 +125,7 @@ export function isPlanForMember(
   const planned = plan.pods.find(({ id }) => id === member.id);
   if (planned === undefined || isOtherEnsemble(plan.ensemble ?? member.ensemble, member.ensemble))
     return false;
-  return planned.fingerprint === undefined || planned.fingerprint === member.fingerprint;
+  return planned.fingerprint === member.fingerprint;
 }
 
 /** Returns every reason why these members cannot be restored together, regardless of the archive. */

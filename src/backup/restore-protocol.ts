@@ -76,7 +76,7 @@ const MemberReportSchema = v.object({
   pod: v.string(),
   id: ServerIdSchema,
   /** Tells this pod and its volume from those of the same name in another namespace or cluster. */
-  fingerprint: v.optional(v.string()),
+  fingerprint: v.string(),
   ensemble: EnsembleNameSchema,
   /** The voters and observers, as this member knows them. */
   members: MembersSchema,

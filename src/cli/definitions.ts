@@ -131,8 +131,6 @@ const UPGRADE_STEPS = [
   'wait-for-controller',
   'roll-out',
   'read-size',
-  'prepare',
-  'control',
 ] as const;
 
 export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
@@ -373,7 +371,7 @@ export const commandDefinitions = {
       summary: 'run a Job of managed upgrades',
       description:
         "Helm's hooks run this command to check an upgrade and to wait for the controller. With kustomize, a Job runs " +
-        'roll-out to replace the outdated pods. The steps prepare and control are only for earlier charts.',
+        'roll-out to replace the outdated pods.',
       example: 'helm upgrade zk chart --reuse-values --set managedUpgrades.enabled=true',
     })
       .addArgument(new Argument('<step>').choices(UPGRADE_STEPS))
@@ -424,11 +422,6 @@ export const commandDefinitions = {
         ).conflicts('list'),
       )
       .option('--list <file>', 'verify an archive and list its contents; - is standard input')
-      .addOption(
-        new Option('--scheduled', 'has no effect, because --verify always updates the backup metric')
-          .conflicts(['to', 'confirm'])
-          .hideHelp(),
-      )
       .addOption(
         new Option(
           '--confirm <token>',

@@ -205,8 +205,6 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     command
       .exitOverride()
       .configureOutput({ outputError: (text, write) => write(sanitizeUsageError(text)) })
-      // The kubectl-zk script removes this hint from usage errors by searching for "(run ", so do not change
-      // that prefix. The script also searches for the words "unknown command" in commander's error message.
       .showHelpAfterError('(run zk-entrypoint --help for usage)');
   return program;
 }

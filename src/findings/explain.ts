@@ -1,7 +1,6 @@
 import { formatColumns } from '../util/escape.ts';
 import { wrapWords } from '../util/wrap-words.ts';
 import { type FindingCode, findingCatalog } from './catalog.ts';
-import { retiredCodes } from './codes/retired.ts';
 import type { Finding } from './finding.ts';
 import { failsInStrictMode } from './store.ts';
 
@@ -55,16 +54,6 @@ const LINE_WIDTH = 80;
 
 function wrapParagraph(paragraph: string, indent = ''): string {
   return indent + wrapWords(paragraph, LINE_WIDTH - indent.length).join(`\n${indent}`);
-}
-
-/**
- * Explains in one line what has replaced a code that only earlier versions reported. The result is undefined for any
- * other code.
- */
-export function explainRetiredCode(code: string): string | undefined {
-  const replacement = Object.hasOwn(retiredCodes, code) ? retiredCodes[code] : undefined;
-  if (replacement === undefined) return undefined;
-  return `${code} is no longer reported. ${replacement in findingCatalog ? `It was merged into ${replacement}` : replacement}.`;
 }
 
 /** Lists every code with its severity and title, for `check --explain` without an argument. */

@@ -2,7 +2,7 @@ import { escapeControlChars } from '../util/escape.ts';
 import type { Platform } from '../util/mounts.ts';
 import { type PlatformAdvice, selectPlatformAdvice } from '../util/platform-advice.ts';
 import type { FindingCode, Severity } from './catalog.ts';
-import { codesBySeverity, replacementByRetiredCode } from './severities.ts';
+import { codesBySeverity } from './severities.ts';
 
 /** An error, warning or note that a check has produced, with a stable code and the way to fix the problem. */
 export interface Finding {
@@ -88,18 +88,10 @@ export function nameOverridingFlags<T extends Finding>(
   };
 }
 
-/**
- * Looks up an error or warning code, ignoring case. A code that only earlier versions reported resolves to the code
- * that replaced it. The result is undefined if there is no such code.
- */
+/** Looks up a finding code, ignoring case. */
 export function resolveFindingCode(text: string): FindingCode | undefined {
-  const code = replacementByRetiredCode[text.toUpperCase()] || text.toUpperCase();
+  const code = text.toUpperCase();
   return findSeverity(code) === undefined ? undefined : (code as FindingCode);
-}
-
-/** Checks whether the text is a retired code, which only earlier versions reported. */
-export function isRetiredCode(text: string): boolean {
-  return Object.hasOwn(replacementByRetiredCode, text.toUpperCase());
 }
 
 /** Formats a finding as one line: `severity CODE subject: problem; remedy`. */

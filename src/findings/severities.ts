@@ -2,7 +2,6 @@
 // texts of the error catalog out of the bundles for the `start` command and the probes.
 import { findingCatalog, type Severity } from './catalog.ts';
 import type { CodeDefinition } from './codes/definition.ts';
-import { retiredCodes } from './codes/retired.ts';
 
 const listCodes = (wanted: Severity) =>
   Object.entries(findingCatalog).flatMap(([code, { severity }]) => (severity === wanted ? [code] : []));
@@ -17,12 +16,4 @@ export const codesBySeverity: Readonly<Record<Severity, readonly string[]>> = {
 /** The `strict` field of the warnings that have one. */
 export const strictnessByCode: Readonly<Record<string, CodeDefinition['strict']>> = Object.fromEntries(
   Object.entries(findingCatalog).flatMap(([code, { strict }]) => (strict ? [[code, strict]] : [])),
-);
-
-/** Maps each retired code to the code that replaced it, or to an empty string if there is none. */
-export const replacementByRetiredCode: Readonly<Record<string, string>> = Object.fromEntries(
-  Object.entries(retiredCodes).map(([code, replacement]) => [
-    code,
-    replacement in findingCatalog ? replacement : '',
-  ]),
 );

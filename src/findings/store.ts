@@ -14,7 +14,7 @@ export interface FindingPolicy {
   /** ZK_STRICT: which warnings become errors. */
   readonly strict: StrictMode;
   /** ZK_IGNORE_FINDINGS: the warnings and notes that are not reported. */
-  readonly ignoredFindings: readonly FindingCode[];
+  readonly ignoredFindings: readonly string[];
 }
 
 /** Checks whether the strict mode turns a warning with this code into an error. */

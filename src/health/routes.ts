@@ -1,4 +1,4 @@
-import { escapeAndJoinLines } from '../util/escape.ts';
+import { escapeAndJoinLines, stringifyEscapedJson } from '../util/escape.ts';
 import { parseQueryString } from '../util/query-string.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
 import { evaluateRuok, interpretSrvrResult } from '../zookeeper/four-letter/responses.ts';
@@ -12,7 +12,7 @@ import {
   listFailedChecks,
   type ProbeEvaluation,
 } from './probes.ts';
-import { buildStatusJson, serializeStatus } from './status-json.ts';
+import { buildStatusJson } from './status-json.ts';
 import type { ProbeInput, RouteInput, SupervisorSnapshot } from './supervisor-state.ts';
 
 /** An HTTP response. It never echoes any part of the request. For HEAD, the server omits the body. */
@@ -70,7 +70,7 @@ const ROUTES = {
     // members poll this route without `?verbose` during their startup and shutdown.
     commands: (_, verbose) => (verbose ? ['ruok', 'srvr', 'mntr'] : ['ruok', 'srvr']),
     respond: (state) => {
-      const body = `${serializeStatus(buildStatusJson(state, toProbeInput(state)))}\n`;
+      const body = `${stringifyEscapedJson(buildStatusJson(state, toProbeInput(state)))}\n`;
       return { status: 200, contentType: JSON_CONTENT_TYPE, body };
     },
   },

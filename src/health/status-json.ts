@@ -1,5 +1,4 @@
 import type { Status } from '../quorum/status-schema.ts';
-import { stringifyEscapedJson } from '../util/escape.ts';
 import { parseMntr } from '../zookeeper/four-letter/mntr.ts';
 import {
   evaluateLiveness,
@@ -114,10 +113,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
      */
     survey: {
       clientPort: supervisor.clientPort ?? null,
-      /**
-       * Why the server is not serving. The text for a lost quorum must not change, because older versions of
-       * zk-entrypoint (commit 9e4596ff) recognize a lost quorum by that exact text.
-       */
+      /** Why the server is not serving. */
       problem: supervisor.jvmRunning
         ? (srvrFailure?.message ?? null)
         : 'the JVM is not running; see the container log',
@@ -131,30 +127,6 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
   };
   // The readers take a missing key for an earlier version, so only the compiler can notice a renamed one.
   return status satisfies Record<UnsentKeys<Status, typeof status>, never>;
-}
-
-/**
- * The maximum number of findings (errors, warnings and notes) in /status. The limit keeps the response below 64 KiB.
- * Earlier versions of zk-entrypoint assume that a longer response comes from another program.
- */
-const MAX_FINDINGS_IN_STATUS = 80;
-const SEVERITY_ORDER = ['error', 'warning', 'note'];
-
-/**
- * Serializes the /status response. If there are too many findings, only the most severe ones are included, and the
- * field `findingsLeftOut` says how many were omitted.
- */
-export function serializeStatus(status: Pick<ReturnType<typeof buildStatusJson>, 'findings'>): string {
-  const findingsLeftOut = status.findings.length - MAX_FINDINGS_IN_STATUS;
-  if (findingsLeftOut <= 0) return stringifyEscapedJson(status);
-  const findings = status.findings.toSorted(
-    (left, right) => SEVERITY_ORDER.indexOf(left.severity) - SEVERITY_ORDER.indexOf(right.severity),
-  );
-  return stringifyEscapedJson({
-    ...status,
-    findings: findings.slice(0, MAX_FINDINGS_IN_STATUS),
-    findingsLeftOut,
-  });
 }
 
 function toWaitingJson({ message, sinceMs, remedy, kind, hasData, data }: WaitingStatus) {

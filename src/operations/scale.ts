@@ -284,7 +284,7 @@ async function warnOfMissingNodes(
     );
 }
 
-/** Falls back to ZK_MEMBERSHIP, because the status is inconclusive with an earlier image, or while a member is down. */
+/** Falls back to ZK_MEMBERSHIP, because the status is inconclusive while a member is down. */
 export async function isStaticMembership(
   { cluster }: Session,
   { pod, isDynamic }: Membership,
@@ -308,7 +308,7 @@ export async function removeMembers(
     logPodReport(session, ensemble.pods);
     throw new CliError(ExitCode.noAnswer, 'no member can be reached, so nothing was changed');
   }
-  // Earlier images take no group.
+  // Without a group, the member scales its own StatefulSet.
   const args = [String(replicas), ...(getOwner(pod) === group ? [] : [group])];
   const { exitCode, stdout, isLost } = await session.cluster
     .exec(

@@ -123,11 +123,10 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(outputOption('wide', 'json'))
       .option('-w, --watch', 'refresh until Ctrl-C')
       .addOption(timeoutOption('how long to wait for each member (default: 3s)'))
-      .addOption(podOption('--connect <members>'))
       .addOption(envFileOption())
       .action((name, flags) => {
-        const { output, connect, envFile } = flags;
-        const args = formatFlags({ output, connect, envFile, timeout: formatTimeout(flags.timeout) });
+        const { output, envFile } = flags;
+        const args = formatFlags({ output, envFile, timeout: formatTimeout(flags.timeout) });
         return run((session) => status(session, name, args, flags));
       }),
 
@@ -189,35 +188,8 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(outputOption('json'))
       .option('--explain [code]', 'explain an error or warning code, or list all codes')
       .addOption(envFileOption())
-      .addOption(podOption('--hostname <name>'))
-      .addOption(podOption('--zookeeper-version <version>'))
-      .addOption(podOption('--manifest <file>'))
-      .addOption(new Option('--image <name>').argParser(collect).hideHelp())
-      .addOption(new Option('--fail-unchecked').hideHelp())
-      .addOption(new Option('--before-rollout').hideHelp())
-      .action((name, flags) => {
-        const {
-          explain,
-          envFile,
-          hostname,
-          zookeeperVersion,
-          manifest,
-          image,
-          failUnchecked,
-          beforeRollout,
-        } = flags;
-        const output = flags.output === 'text' ? undefined : flags.output;
-        const args = formatFlags({
-          output,
-          explain,
-          envFile,
-          hostname,
-          zookeeperVersion,
-          manifest,
-          image,
-          failUnchecked,
-          beforeRollout,
-        });
+      .action((name, { output, explain, envFile }) => {
+        const args = formatFlags({ output: output === 'text' ? undefined : output, explain, envFile });
         return run((session) => runInMember(session, name, ['check', ...args]));
       }),
 
@@ -252,7 +224,6 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .option('--without-quorum', 'accept an outage')
       .addOption(rejoinTimeoutOption('how long each pod may take to rejoin'))
       .addOption(dryRunOption())
-      .addOption(yesOption().hideHelp())
       .addOption(envFileOption())
       .action((name, flags) => {
         if (
@@ -288,7 +259,6 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .option('--reason <text>', 'a note to show in the status and in the log')
       .option('--without-quorum', 'accept an outage')
       .addOption(dryRunOption())
-      .addOption(yesOption().hideHelp())
       .addOption(envFileOption())
       .action((pod, flags) => {
         const { reason, withoutQuorum, envFile } = flags;
@@ -298,7 +268,6 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
     createCommand('release', 'start ZooKeeper again after hold', '', ['release zk-1'])
       .addArgument(podArgument())
       .addOption(dryRunOption())
-      .addOption(yesOption().hideHelp())
       .addOption(envFileOption())
       .action((pod, flags) =>
         run((session) => release(session, pod, formatFlags({ envFile: flags.envFile }), flags)),
@@ -335,7 +304,6 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addArgument(nameArgument())
       .option('--since <time>', 'reach back to this RFC 3339 time, on a member that has the data')
       .option('--until <time>', 'end at this time')
-      .addOption(new Option('--to <file>').choices(['-']).hideHelp())
       .addOption(envFileOption())
       .action((name, flags) => {
         requireRedirection('backup');

@@ -5,7 +5,7 @@ import type { LocalEnsemble } from './local-ensemble/ensemble.ts';
 import type { Launcher } from './local-ensemble/launch.ts';
 import { runWithMergedOutput, writeShellScript } from './run-program.ts';
 
-const JOB_PATH = join(import.meta.dirname, '../../image/kubernetes/components/backup/job.sh');
+const JOB_PATH = join(import.meta.dirname, '../../image/kubernetes/components/backup-pvc/job.sh');
 
 /**
  * This kubectl reports every pod as Ready, as ZK_READINESS=ruok would. It runs $BEFORE_EXEC before each command. If

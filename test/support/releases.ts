@@ -24,10 +24,3 @@ export function readReleasedFile(commit: string, path: string): string {
   const git = ['-c', 'safe.directory=*', 'show', `${commit}:${path}`];
   return execFileSync('git', git, { cwd: import.meta.dirname, encoding: 'utf8' });
 }
-
-/** Like `listReleasesSince`, but leaves out the releases that did not change the file. */
-export function listReleasesThatChanged(path: string, since: string): readonly string[] {
-  const commits = listReleasesSince(since);
-  const texts = commits.map((commit) => readReleasedFile(commit, path));
-  return commits.filter((_, index) => texts[index] !== texts[index - 1]);
-}

@@ -28,10 +28,5 @@ load_previous_image() { # CLUSTER
   [ -n "${ZK_ENTRYPOINT_TEST_LONG-}" ] || return 0
   # The tests cannot download anything inside the cluster's network.
   scripts/fetch-tool zookeeper-client >/dev/null || return
-  # The long tests also need the last version without plan-restart, and each version with managed upgrades.
-  local commit
-  for commit in 9e4596ff 945e3505 419b632f f747e274 91aa2b48 b4e852d7 dbce96a9 4179c161 253ca262; do
-    scripts/earlier-image "$commit" >/dev/null &&
-      scripts/cluster --name "$1" load "zk-entrypoint:$commit" "registry.example/zk-entrypoint:$commit" || return
-  done
+  scripts/cluster --name "$1" load "zk-entrypoint:$previous_commit" "registry.example/zk-entrypoint:$previous_commit"
 }

@@ -60,15 +60,7 @@ export interface BackupSourceOptions {
 export interface BackupSource {
   readonly contents: Pick<
     Manifest,
-    | 'epoch'
-    | 'epochEnds'
-    | 'first'
-    | 'last'
-    | 'takenAt'
-    | 'isCommitted'
-    | 'isPartial'
-    | 'isRecovery'
-    | 'files'
+    'epoch' | 'epochEnds' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'isPartial' | 'files'
   >;
   /** The timeline and the mark, if the files are not the member's current data. */
   readonly record?: Pick<DataCopy, 'timeline' | 'mark'>;

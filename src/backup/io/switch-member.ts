@@ -135,13 +135,9 @@ async function returnToPreviousData(
 }
 
 /** Has the supervisor record that the restore is complete, so that the same command begins a new one. */
-export async function finishRestore(
-  { config, stateData }: LocalMember,
-  plan: RestorePlan | undefined,
-): Promise<void> {
-  if (plan?.canceledIds !== undefined) return;
-  const hasRecord =
-    plan === undefined || (stateData?.restoreId === plan.id && stateData.restored === plan.epoch);
+export async function finishRestore({ config, stateData }: LocalMember, plan: RestorePlan): Promise<void> {
+  if (plan.canceledIds !== undefined) return;
+  const hasRecord = stateData?.restoreId === plan.id && stateData.restored === plan.epoch;
   if (
     !hasRecord ||
     !(await askSupervisor(config.settings.confDir, { confirmRestore: true }, CONFIRMATION_TIMEOUT_MS))

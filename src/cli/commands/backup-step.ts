@@ -35,7 +35,7 @@ import { buildManifest, describeOrigin, describeVolume } from '../write-archive.
 type Flags = FlagsOf<'backup-step'>;
 
 const STEPS = {
-  /** Does nothing. An earlier version of zk-entrypoint fails, because it lacks the command. */
+  /** Does nothing. The job of 253ca262 runs it first, and would skip its checks if it failed. */
   ping: async () => [],
   check: checkBeforeUpload,
   verify: () =>

@@ -25,7 +25,6 @@ export async function backup({
   verify,
   list,
   confirm,
-  scheduled: _,
   ...flags
 }: FlagsOf<'backup'>): Promise<number> {
   if (confirm !== undefined) return confirmNewHistory(confirm, flags);

@@ -11,7 +11,7 @@ import { findMissingFlagFiles } from '../../config/validation/jvm/flag-files.ts'
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
 import { nameChartValues } from '../../controller/hooks/chart-values.ts';
-import { explainCode, explainRetiredCode, listAllCodes, toJsonFinding } from '../../findings/explain.ts';
+import { explainCode, listAllCodes, toJsonFinding } from '../../findings/explain.ts';
 import {
   createFinding,
   type Finding,
@@ -310,8 +310,6 @@ async function checkJvmFlags({ input, plan }: ResolvedConfig, resolution: Config
 /** Returns the output of `check --explain`: the explanation of one code, or a list of all codes. Throws for an unknown code. */
 function explainFinding(argument: string | true): string {
   if (argument === true || argument.toLowerCase() === 'list') return listAllCodes();
-  const retiredCodeExplanation = explainRetiredCode(argument.toUpperCase());
-  if (retiredCodeExplanation !== undefined) return retiredCodeExplanation;
   const code = resolveFindingCode(argument);
   if (code !== undefined) return explainCode(code);
   const remedy = '--explain without a code lists them all';

@@ -73,8 +73,7 @@ const STEPS = {
   abort: (local, flags) => abortRestore(local, decodePlan(flags.plan)),
   switch: (local, flags) => switchToStagedData(local, readPlan(local, flags), createDataOpener(local)),
   verify: (local, flags) => waitUntilRestored(local, readPlan(local, flags), flags.timeout),
-  // Saved copies of the plugin pass no plan.
-  finish: (local, { plan }) => finishRestore(local, plan === undefined ? undefined : decodePlan(plan)),
+  finish: (local, { plan }) => finishRestore(local, decodePlan(plan)),
   'wants-upload': assertUploadWanted,
   upload,
 } satisfies Record<string, StepHandler>;
@@ -133,10 +132,7 @@ async function printSurvivor(_local: LocalMember, flags: StepFlags): Promise<voi
 async function exportSurvivingData(localMember: LocalMember): Promise<void> {
   const data = locateServedData(localMember, createDataOpener(localMember));
   if (data === undefined) throw new CliError(ExitCode.noAnswer, 'this member no longer has data; try again');
-  await writeArchive(localMember.config, '-', async () => {
-    const source = await data.open();
-    return { ...source, contents: { ...source.contents, isRecovery: true } };
-  });
+  await writeArchive(localMember.config, '-', () => data.open());
 }
 
 /**

@@ -50,8 +50,6 @@ import { printLines } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 
 const RESTART_TIMEOUT_MS = 20_000;
-/** The reason with which the kubectl-zk of earlier versions puts every member on hold before it runs `restore`. */
-const OLD_PLUGIN_HOLD_REASON = 'restore';
 const OBSERVER_ADVICE =
   'this member is an observer, which cannot pass data to the others: restore the archive in a voter, and then run zk-entrypoint restore --join here';
 
@@ -106,13 +104,6 @@ async function checkArchive(
   file: string,
   { atMs, checkManifest }: ArchiveOptions,
 ): Promise<void> {
-  // That plugin would take exit code 0 for a finished restore, and go on to empty the other members. After exit code 64,
-  // it releases them.
-  if (file === '-' && readHoldFile(localMember.config.settings.dataDir)?.reason === OLD_PLUGIN_HOLD_REASON)
-    throw new CliError(
-      ExitCode.wrongFlags,
-      'this copy of kubectl-zk is too old for --dry-run, so replace it; without the plugin, pass /dev/stdin instead of -',
-    );
   await lockStaging(localMember.config.settings);
   setPriority(19);
   await readRestoreInput({ path: file, atMs }, localMember, async ({ chunks, caveats }) => {

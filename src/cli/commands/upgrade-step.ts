@@ -1,4 +1,3 @@
-import { translateEarlierStep } from '../../controller/earlier-charts.ts';
 import { checkRollback, checkUpgrade } from '../../controller/hooks/check.ts';
 import { checkProtections, isNewEnsemble } from '../../controller/hooks/protections.ts';
 import { waitForController, waitForImage } from '../../controller/hooks/wait.ts';
@@ -10,7 +9,6 @@ import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf, UpgradeStep } from '../definitions.ts';
 import { printLines } from '../output.ts';
-import { controller } from './controller.ts';
 
 const API_TIMEOUT_MS = 5_000;
 /** Keeps the log of the kustomize Job, which is otherwise deleted within minutes so that it can run again. */
@@ -18,7 +16,7 @@ const FAILED_JOB_TTL_SECONDS = 86_400;
 
 /** Runs `zk-entrypoint upgrade-step`, which is the command of Helm's hooks and of the kustomize Job. */
 export async function upgradeStep(
-  givenStep: UpgradeStep,
+  step: UpgradeStep,
   name: string,
   flags: FlagsOf<'upgrade-step'>,
 ): Promise<number> {
@@ -26,10 +24,9 @@ export async function upgradeStep(
   const { UPGRADE_JOB: job = '', UPGRADE_RELEASE: release = '' } = process.env;
   const run = (action: (session: PodSession) => Promise<void>) => runInPod(name, printLines, action);
   const requireSizes = () => {
-    if (replicas === undefined) throw new CliError(ExitCode.wrongFlags, `${givenStep} needs --replicas`);
+    if (replicas === undefined) throw new CliError(ExitCode.wrongFlags, `${step} needs --replicas`);
     return { voters: replicas, observers };
   };
-  const step = translateEarlierStep(givenStep, process.env, name, requireSizes);
   switch (step) {
     case 'check-size': {
       const sizes = requireSizes();
@@ -53,10 +50,6 @@ export async function upgradeStep(
       return run((session) => rollOutInJob(session, name, timeout, job));
     case 'read-size':
       return printSize(name);
-    case 'control':
-      return controller(name, flags);
-    default:
-      return run(step);
   }
 }
 

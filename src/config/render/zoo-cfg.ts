@@ -109,15 +109,14 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
 
 /**
  * Renders a committed dynamic configuration as a file on the data volume. The file is needed if ZooKeeper has not
- * written the configuration itself, or has written it without the client ports. The default file name, `heard.VERSION`,
+ * written the configuration itself. The file name, `heard.VERSION`,
  * marks a copy that zk-entrypoint keeps for itself.
  */
 export function renderCommittedConfig(
   settings: Pick<PlanInput['settings'], 'dataDir' | 'clientPort' | 'clientAddress'>,
   configuration: CommittedConfiguration,
-  fileName: 'heard' | 'zoo.cfg.dynamic' = 'heard',
 ): RenderedFile {
-  const path = `${getDynamicConfigDir(settings.dataDir)}/${fileName}.${configuration.version.toString(16)}`;
+  const path = `${getDynamicConfigDir(settings.dataDir)}/heard.${configuration.version.toString(16)}`;
   const ports = { clientPort: settings.clientPort, clientAddress: getPlaintextAddress(settings) };
   return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
 }

@@ -27,7 +27,7 @@ import {
 import { checkHealthAddress, checkIpv4Stack, checkLoopbackTlsPort, checkPortConflicts } from './network.ts';
 import { checkSessionTimeouts, checkTimeoutOverflow, checkUnsafeKeys } from './server.ts';
 import { checkTlsConfig } from './tls/tls.ts';
-import { checkRiskyValues } from './values.ts';
+import { checkIgnoredCodes, checkRiskyValues } from './values.ts';
 
 type Check = (input: ValidationInput) => Iterable<Finding>;
 
@@ -36,6 +36,7 @@ const CHECKS: readonly Check[] = [
   checkTimeoutOverflow,
   checkSessionTimeouts,
   checkRiskyValues,
+  checkIgnoredCodes,
   checkDependentSettings,
   checkMemberAddresses,
   checkVoterCount,

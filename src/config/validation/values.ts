@@ -1,5 +1,6 @@
 import { riskyValueWarningList } from '../../findings/codes/setting-values.ts';
-import { createFinding, type Finding } from '../../findings/finding.ts';
+import { createFinding, type Finding, resolveFindingCode } from '../../findings/finding.ts';
+import { formatShortList } from '../../util/escape.ts';
 import { type SettingKey, settingEntries } from '../settings/table.ts';
 import { type EffectiveValue, getEffectiveValue } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
@@ -36,4 +37,15 @@ function getVariableValue({ settings }: ValidationInput, variable: string): Effe
   const defaultTicks = DEFAULT_SESSION_TIMEOUT_TICKS[key];
   if (defaultTicks !== undefined && settings[key] === defaultTicks * settings.tickTimeMs) return undefined;
   return { value: String(settings[key]), subject: variable };
+}
+
+/** Reports unknown codes in ZK_IGNORE_FINDINGS. They may be from another version, so they never prevent the start. */
+export function* checkIgnoredCodes({ settings }: ValidationInput): Generator<Finding> {
+  const unknownCodes = settings.ignoredFindings.filter((code) => resolveFindingCode(code) === undefined);
+  if (unknownCodes.length > 0)
+    yield createFinding('ZK-SETTING-019', {
+      subject: 'ZK_IGNORE_FINDINGS',
+      problem: `this version has no finding code ${formatShortList(unknownCodes)}`,
+      remedy: 'remove it, or run `zk-entrypoint check --explain` to list all codes',
+    });
 }

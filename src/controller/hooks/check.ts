@@ -103,7 +103,7 @@ function assertSafeSize(
 }
 
 /** @throws CliError if the ensemble cannot get the wanted size safely */
-export async function planScaleDowns(
+async function planScaleDowns(
   session: Session,
   name: string,
   wanted: Sizes,
@@ -223,7 +223,7 @@ function assertOthersServe({ group, to }: Resize, membership: Membership): void 
 
 /** Voters leave as their pods stop. If they cannot, the roll-out removes them, but it needs a quorum without them for that. */
 async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Promise<void> {
-  const { group, to, ensemble, membership, leaving } = scaleDown;
+  const { group, to, membership, leaving } = scaleDown;
   const voters = listVoters(membership);
   const staying = voters.filter((voter) => !leaving.includes(voter));
   // The pods of a failed scale-up may never have joined.
@@ -253,11 +253,8 @@ async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Pro
         ExitCode.noAnswer,
         `cannot ask ${pod} whether it would leave the ensemble (${stderr}), so nothing was changed`,
       );
-    // An earlier image does not have that step.
-    const isEarlierImage = exitCode === ExitCode.wrongFlags;
-    const spec = ensemble.pods.find((candidate) => getName(candidate) === pod)?.spec;
-    if (exitCode === 0 || (isEarlierImage && spec?.automountServiceAccountToken)) continue;
-    const cause = isEarlierImage ? 'it has no ServiceAccount token' : stdout.trim() || stderr;
+    if (exitCode === 0) continue;
+    const cause = stdout.trim() || stderr;
     refuse(`${pod} cannot read its StatefulSet, and would not leave the ensemble (${cause})`);
   }
 }

@@ -12,7 +12,7 @@ import { retryPassingErrors } from '../passing-errors.ts';
 const POLL_INTERVAL_MS = 2_000;
 
 /** Polls until `check` returns `done`. Throws once it reports a failure, or has been stuck for a while. */
-export async function waitFor(
+async function waitFor(
   session: Session,
   statefulSet: string,
   check: () => Promise<StepProblem | 'done' | undefined>,

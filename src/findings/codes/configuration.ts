@@ -135,6 +135,13 @@ export const configurationCodes = {
       "A variable starts with `ZK_` but is not a zk-entrypoint setting, so it has no effect. Usually its name is misspelled. This code also covers one special case: `ZK_SERVER_HEAP`, the variable with which ZooKeeper's own scripts set the heap size. zk-entrypoint accepts that variable if its value is a plain number of MiB, but ignores and reports any other value, such as `2g`. `ZK_STRICT` does not turn the warning about `ZK_SERVER_HEAP` into an error.",
     fix: 'Rename the variable as the message suggests, or remove it. `zk-entrypoint settings` lists all settings. If the warning is about `ZK_SERVER_HEAP`, set it to a number of MiB without a unit, such as 2048, or replace it with `ZK_HEAP_SIZE`, which accepts sizes such as `2G`.',
   },
+  'ZK-SETTING-019': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'ZK_IGNORE_FINDINGS lists an unknown code',
+    cause: 'The code is misspelled, or belongs to another version of zk-entrypoint. It has no effect.',
+    fix: 'Correct or remove the code. `zk-entrypoint check --explain` lists all codes.',
+  },
   'ZK-SETTING-005': {
     severity: 'warning',
     strict: 'always',

@@ -288,11 +288,8 @@ function readSupervisorState(
   const problem = server.problem ?? (isWithoutQuorum ? WITHOUT_QUORUM_MESSAGE : undefined);
   if (problem === undefined) return undefined;
   // Use the `cause` field to decide whether the server is in a leader election. `withoutQuorumSeconds` does not prove
-  // an election, because the JVM may have frozen after it lost quorum. Versions of zk-entrypoint up to commit
-  // 9e4596ff do not send `cause`. For those versions, compare the problem text with the fixed message for a lost
-  // quorum.
-  const elects =
-    server.cause === undefined ? problem === WITHOUT_QUORUM_MESSAGE : server.cause === 'no-quorum';
+  // an election, because the JVM may have frozen after it lost quorum.
+  const elects = server.cause === 'no-quorum';
   const starts =
     entrypoint?.state === 'starting' &&
     server.cause === 'no-answer' &&

@@ -73,7 +73,7 @@ function keepDifferences(earlier: RoundResult, later: RoundResult): RoundResult 
   return hasDifference(earlier) && !hasDifference(later) && later.suspects.size > 0 ? earlier : later;
 }
 
-/** An older supervisor reports no sample, but it does pass on the zxid and the znode count. */
+/** A supervisor may report no sample, but it does pass on the zxid and the znode count. */
 function getReportedSample({ report }: MemberResponses): ReplicaSample | undefined {
   const { zxid, nodeCount } = report?.zookeeper ?? {};
   if (report?.replica !== undefined || zxid === undefined || nodeCount === undefined) return report?.replica;

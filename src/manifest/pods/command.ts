@@ -100,7 +100,7 @@ export function lacksEntrypoint(container: YamlValue): boolean {
 /** Guesses from its name or its image name whether a container or service is meant to run ZooKeeper. */
 export function looksLikeZooKeeper(container: YamlValue, name: string): boolean {
   // The controller of managed upgrades has the members' image.
-  if (getCommandLine(container).includes('zk-entrypoint upgrade-step')) return false;
+  if (/zk-entrypoint (controller|upgrade-step)/.test(getCommandLine(container))) return false;
   return (
     /(^|[/_-])(zookeeper|zk)\b/.test(getImageName(container)) || /^(zk|zoo(keeper)?)([-_\d]|$)/i.test(name)
   );

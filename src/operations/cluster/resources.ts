@@ -54,7 +54,6 @@ const podSpec = v.nullish(
   v.object({
     subdomain: text,
     nodeName: text,
-    automountServiceAccountToken: v.optional(v.boolean()),
     hostNetwork: v.optional(v.boolean()),
     securityContext: v.optional(v.unknown()),
     tolerations: v.optional(v.unknown()),

@@ -109,9 +109,5 @@ function quoteProblem(sighting: Sighting | undefined): string {
 }
 
 function isSameSupervisor(first: Sighting, second: Sighting): boolean {
-  if (first.details?.startedAt !== undefined && second.details?.startedAt !== undefined)
-    return first.details.startedAt === second.details.startedAt;
-  // The `status` of earlier versions omits the start time.
-  const identify = ({ details, waiting }: Sighting) => JSON.stringify([details?.history, waiting?.since]);
-  return identify(first) === identify(second);
+  return first.details?.startedAt !== undefined && first.details.startedAt === second.details?.startedAt;
 }

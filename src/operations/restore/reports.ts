@@ -52,10 +52,6 @@ function describeFailure(pod: string, result: ExecResult): string | undefined {
   const problem = lines.find((line) => line.startsWith('error: ')) ?? lines[0] ?? '';
   if (exitCode === 0 && readValues(result, 'id').length > 0) return undefined;
   if (exitCode !== ExitCode.wrongFlags) return `  ${pod}: ${problem || 'incomplete answer'}`;
-  if (stderr.includes("unknown option '--env-file"))
-    return `  ${pod} runs an earlier version, which takes no --env-file; set its variables in the --exec command instead`;
-  if (/unknown command|unknown option '--recover'/.test(stderr))
-    return `  ${pod} runs an earlier version; upgrade it, or use the kubectl-zk of that version`;
   throw new CliError(exitCode, problem);
 }
 

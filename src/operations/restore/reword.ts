@@ -1,13 +1,12 @@
 /**
- * The steps of a restore word their advice for `kubectl zk`, because a member does not know who runs them, and may have
- * an earlier version. This rewords it for --members. A unit test checks that no message of the steps is missed.
+ * The steps of a restore word their advice for `kubectl zk`, because a member does not know who runs them.
+ * This rewords it for --members. A unit test checks that no message of the steps is missed.
  */
 
 const PHRASES: Readonly<Record<string, string>> = {
   'kubectl zk backup POD > zk.tar': 'zk-entrypoint backup --to - > zk.tar in that member',
   'kubectl zk hold': 'zk-entrypoint hold in that member',
   'a backup with kubectl zk restore': 'a backup with kubectl zk restore zk.tar',
-  'use the kubectl-zk of that version': 'see "Restore by hand" in docs/recovery.md',
   'the context and namespace of kubectl have not changed, and that no pod was replaced':
     '--exec still reaches the same members, and that no volume was replaced',
   'if a rollout is replacing the pods, wait for it (kubectl zk restart --outdated) and try again':

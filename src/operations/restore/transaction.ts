@@ -117,11 +117,9 @@ async function replaceData(
     for (const result of await awaitAll(calls)) requireSuccess(result);
   };
 
-  // Earlier images describe neither the loss nor the outcome.
-  const isDescribed = read('outcome').length > 0;
   const staged = read('stage');
   if (staged.length > 0) {
-    const [loss = isDescribed ? undefined : 'the current data of every member'] = read('loss');
+    const [loss] = read('loss');
     if (loss !== undefined) await announceLoss(session, `This will discard ${loss}.`, flags);
     log(`[2/4] Staging the data on ${staged.join(', ')}`);
     const cluster = session.cluster.forCleanup();
@@ -159,6 +157,6 @@ async function replaceData(
   };
   // After Ctrl-C or a lost reply, the step may have taken effect. Only a second attempt can tell.
   await finish(session.cluster).catch(() => finish(session.cluster.forCleanup()));
-  log(read('outcome')[0] ?? 'Restore complete. The old data is in quarantine.');
-  return isDescribed ? read('offer') : Object.keys(OFFERS);
+  log(read('outcome').join('\n'));
+  return read('offer');
 }

@@ -36,7 +36,7 @@ export interface StepProblem {
   readonly lines: readonly string[];
 }
 
-export function hasSucceeded(step: Step): boolean {
+function hasSucceeded(step: Step): boolean {
   return step.kind === 'Pod'
     ? step.status.phase === 'Succeeded'
     : findCondition(step, 'Complete')?.status === 'True';

@@ -38,20 +38,14 @@ export async function inspect(
     'inspect',
     ...args,
   ];
-  const print = ({ stdout, stderr, exitCode }: ExecResult) => {
+  const print = ({ stdout, exitCode }: ExecResult) => {
     if (stdout !== '') session.print(stdout.trimEnd());
-    if (stderr.includes("unknown command 'inspect'"))
-      throw new CliError(
-        ExitCode.noAnswer,
-        `the image of ${getName(pod)} is too old; take a backup, and run zk-entrypoint inspect --from with it`,
-      );
     return exitCode === LOW_MEMORY_EXIT_CODE ? ExitCode.noAnswer : exitCode;
   };
   if (isRunning(session, pod)) {
     const result = await session.cluster.exec(getName(pod), command, { timeoutMs: SCAN_TIMEOUT_MS });
     if (result.stderr !== '') session.log(result.stderr);
-    // Earlier images have no exit code for a lack of memory.
-    const lacksMemory = result.exitCode === LOW_MEMORY_EXIT_CODE || result.stderr.includes('of memory left');
+    const lacksMemory = result.exitCode === LOW_MEMORY_EXIT_CODE;
     const needsOwnPod = result.isLost || result.exitCode === ExitCode.killed || lacksMemory;
     if (!needsOwnPod) return print(result);
   }

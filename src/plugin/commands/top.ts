@@ -94,7 +94,6 @@ async function measure(session: Session, pod: Pod, intervalMs: number): Promise<
   });
   const result = v.safeParse(MeasurementSchema, parseJson(stdout));
   if (result.success) return result.output;
-  if (stderr.includes("unknown command 'top'")) return 'its image is too old for this command';
   return (
     stderr
       .split('\n')

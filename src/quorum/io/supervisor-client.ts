@@ -40,10 +40,7 @@ type SupervisorResponse =
   | { readonly kind: 'invalid' }
   | Exclude<RequestResult, { kind: 'answer' }>;
 
-/**
- * The size limit for a supervisor's response. The limit is high because older versions of zk-entrypoint
- * include all of their errors and warnings in /status.
- */
+/** The size limit for a supervisor's response. It is high because /status includes all findings. */
 const MAX_RESPONSE_BYTES = 512 * 1024;
 
 /**
@@ -114,8 +111,7 @@ export async function fetchSignedStatus(
       ...(sender && { from: sender }),
     }),
   });
-  // Send commas unencoded, because older versions of zk-entrypoint do not decode %2C.
-  const path = `/status?${query}`.replaceAll('%2C', ',');
+  const path = `/status?${query}`;
   const response = await querySupervisor({ ...request, path });
   if (response.kind !== 'answer' || response.status !== 200)
     return { answer: response, signature: undefined, report: undefined };

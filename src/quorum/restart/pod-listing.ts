@@ -63,7 +63,7 @@ export interface PodListing {
 }
 
 /**
- * Parses the list of StatefulSets and pods that the bin/kubectl-zk plugin sends. It has one record per line,
+ * Parses the list of StatefulSets and pods that the plugin sends. It has one record per line,
  * with fields separated by `|`. Returns undefined if the input is truncated.
  *
  * The plugin and the image can have different versions. Unknown records are therefore ignored, and new fields

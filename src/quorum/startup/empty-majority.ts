@@ -48,7 +48,7 @@ function describeEmptyVote(peer: Peer, { consentedPods }: EmptyVoteInput): strin
     if (mayVote) return reason;
     return peer.isOnClientPort ? `${reason}; if it is stopped, restart this member` : undefined;
   }
-  // Earlier versions do not report `emptyVote`.
+  // A member need not report `emptyVote`.
   const emptyVote = status.emptyVote ?? (status.waiting ? 'no' : 'yes');
   return status.volume === 'empty' && emptyVote !== 'no' ? `${member.host} votes without data` : undefined;
 }

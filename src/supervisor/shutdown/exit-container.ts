@@ -13,7 +13,6 @@ import { NO_REACH, type Reach } from '../../storage/reach.ts';
 import { type ExitReason, formatExitReason, formatTerminationMessage } from '../lifecycle/exit-reason.ts';
 import type { Lifecycle, LifecycleResult } from '../lifecycle/lifecycle.ts';
 import { stopSignals } from '../lifecycle/signals.ts';
-import { addClientPorts } from '../tasks/reconfig/save-config.ts';
 import type { ReachRecorder } from '../tasks/record-reach.ts';
 import { diagnoseJvmExit, type ExitEvidence } from './explain-exit.ts';
 
@@ -155,7 +154,6 @@ async function releaseVolume(
       await deleteUnfinishedSnapshots(lock.volume, distribution.version, reach).catch(() => undefined);
       await recordExit();
     }
-    if (settings.membership === 'dynamic') await addClientPorts(settings);
   }
   // The lock is released only after the state file is written, because the next supervisor reads that file as soon as
   // it has the lock.

@@ -1,4 +1,4 @@
-/** Tests rolling upgrades and rollbacks between each earlier release of zk-entrypoint and the current build. */
+/** The volumes of every release open, and a rolling upgrade from the latest one and its rollback lose nothing. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import type { Launcher } from '../../support/local-ensemble/launch.ts';
@@ -43,13 +43,28 @@ async function forceFailover(ensemble: LocalEnsemble, writer: Writer): Promise<v
 const RELEASES_WITH_DYNAMIC_MEMBERSHIP = listReleasesSince('081c2795');
 
 describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-entrypoint', () => {
-  it.each(RELEASED_COMMITS)(
+  it.each(RELEASED_COMMITS)('the volumes of %s open after all members have stopped', async (commit) => {
+    const settings = RELEASES_WITH_DYNAMIC_MEMBERSHIP.includes(commit) ? DYNAMIC : {};
+    const ensemble = await startMembers({ size: 3, launch: createEarlierEntrypointLaunch(commit, settings) });
+    onTestFinished(() => ensemble.close());
+    const { members, memberAddresses } = ensemble;
+    await write(members[0], '/written', 'kept');
+    // The second start reads the files that the first one has written.
+    for (const path of ['/first', '/second']) {
+      await stop(...members);
+      for (const member of members)
+        member.start({ memberAddresses, launch: createEntrypointLaunch(DYNAMIC) });
+      await ensemble.waitUntilServing(SERVING_TIMEOUT);
+      await write(members[0], path, '');
+      for (const member of members) expect(await read(member, '/written')).toBe('kept');
+    }
+  });
+
+  it.each([LATEST_RELEASE])(
     'a rolling upgrade loses no write, even with rollbacks and leader failures partway through (earlier release: %s)',
     async (commit) => {
-      const settings = RELEASES_WITH_DYNAMIC_MEMBERSHIP.includes(commit) ? DYNAMIC : {};
-      const earlier = createEarlierEntrypointLaunch(commit, settings);
+      const earlier = createEarlierEntrypointLaunch(commit, DYNAMIC);
       const current = createEntrypointLaunch(DYNAMIC);
-      const rolledBack = commit === LATEST_RELEASE ? earlier : current;
       const ensemble = await startMembers({ size: 3, launch: earlier });
       onTestFinished(() => ensemble.close());
       const { members } = ensemble;
@@ -60,12 +75,12 @@ describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-
       try {
         await replaceMember(ensemble, third, current);
         await forceFailover(ensemble, writer);
-        await replaceMember(ensemble, third, rolledBack);
+        await replaceMember(ensemble, third, earlier);
         await replaceMember(ensemble, third, current);
         await replaceMember(ensemble, second, current);
         await forceFailover(ensemble, writer);
         await replaceMember(ensemble, first, current);
-        await replaceMember(ensemble, third, rolledBack);
+        await replaceMember(ensemble, third, earlier);
         await forceFailover(ensemble, writer);
       } finally {
         await writer.end();

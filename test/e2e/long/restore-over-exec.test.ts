@@ -1,4 +1,5 @@
 /** `restore --members` and `recover` on containers whose names are not those of their members. */
+
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -6,11 +7,11 @@ import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
 import { image as currentImage, runEngine } from '../../support/container-engine.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { findMissingWrites, Writer } from '../../support/local-ensemble/writer.ts';
+import { LATEST_RELEASE } from '../../support/releases.ts';
 import { hasCompose } from '../container/compose.ts';
 import { createExample, MEMBERS } from '../container/compose-example.ts';
 
 /** The last release whose members were restored only by the plugin or by hand. */
-const EARLIER_COMMIT = '91aa2b48';
 const [BACK_UP] = readDocumentedBlocks('docs/compose.md', 'Back up and restore');
 
 async function getImage(version: string): Promise<string> {
@@ -35,7 +36,7 @@ const formatCommand = (args: string, containers: readonly string[]) =>
 
 describe.skipIf(!hasCompose).each([
   { version: 'current', membership: 'dynamic' },
-  { version: EARLIER_COMMIT, membership: 'static' },
+  { version: LATEST_RELEASE, membership: 'static' },
 ])(
   'members of version $version with $membership membership',
   { timeout: 1_800_000 },

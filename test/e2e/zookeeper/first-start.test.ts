@@ -73,8 +73,7 @@ describe.skipIf(lacksPacketFilter)('a new ensemble on hosts that do not publish 
   });
 
   if (isLongTestRun)
-    // 4179c161 does not know the record.
-    it.each(['4179c161', LATEST_RELEASE])(
+    it.each([LATEST_RELEASE])(
       'forms after a rollback to %s of a member that has only recorded its decision',
       async (commit) => {
         const { members, openQuorumPorts, ensemble } = await createHosts();

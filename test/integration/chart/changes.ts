@@ -26,7 +26,7 @@ export function describeChanges(baseline: readonly YamlValue[], objects: readonl
   const blocks = objects.map((object) => {
     const same = expected.find((each) => nameOf(each) === nameOf(object));
     const reference = same ?? findReference(object, expected);
-    const lines = listTreeDifferences(reference, abbreviateScript(object)).map((line) => `  ${line}`);
+    const lines = listTreeDifferences(reference, object).map((line) => `  ${line}`);
     const title =
       same || !valueAt(reference, 'kind')
         ? nameOf(object)
@@ -37,13 +37,6 @@ export function describeChanges(baseline: readonly YamlValue[], objects: readonl
     ? [`${before.set} is renamed to ${after.set}, with the name label ${after.label}`]
     : [];
   return [...renameNote, ...removed.map((name) => `-${name}`), ...blocks.flat(), ''].join('\n');
-}
-
-/** Several pods run files/earlier-images.sh, whose text would hide the other differences. */
-function abbreviateScript(object: YamlValue): YamlValue {
-  return JSON.parse(JSON.stringify(object), (key, value) =>
-    key === 'command' && value.at?.(-1) === 'earlier-images' ? 'files/earlier-images.sh' : value,
-  );
 }
 
 const LABEL = 'app.kubernetes.io/name';

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
@@ -16,7 +16,7 @@ import {
   parseYamlDocuments,
   readManifestFiles,
 } from '../../unit/manifest/manifests.ts';
-import { buildOverlay, KUBECTL_PATH, kustomize } from './rendered.ts';
+import { buildOverlay, KUBECTL_PATH, kustomize, listKustomizations } from './rendered.ts';
 
 /** Renders the kustomize base together with the named kustomize component, and returns the resulting objects. */
 function buildWithComponent(name: string, overrides: object = {}): YamlValue[] {
@@ -40,9 +40,7 @@ const build = (path: string) =>
 const findObject = (objects: readonly YamlValue[], kind: string, name: string) =>
   objects.find((tree) => stringAt(tree, 'kind') === kind && valueAt(tree, 'metadata', 'name') === name);
 
-const shipped = ['overlays', 'components'].flatMap((directory) =>
-  readdirSync(join(KUBERNETES_MANIFESTS_DIR, directory)).map((name) => `${directory}/${name}`),
-);
+const shipped = [...listKustomizations('overlays'), ...listKustomizations('components')];
 
 describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernetes', () => {
   it.each(['base', ...shipped])(
@@ -175,7 +173,7 @@ describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernete
   });
 
   it('the Role of the backup job grants access only to the pods of its own ensemble, even if a namePrefix renames them', () => {
-    const objects = buildWithComponent('backup', { namePrefix: 'shop-' });
+    const objects = buildWithComponent('backup-pvc', { namePrefix: 'shop-' });
     const pods = [0, 1, 2, 3, 4].map((ordinal) => `shop-zk-${ordinal}`);
     const rules = listAt(findObject(objects, 'Role', 'shop-zk-backup'), 'rules');
     expect(rules.map((rule) => valueAt(rule, 'resourceNames'))).toEqual([pods, pods]);
@@ -191,7 +189,7 @@ describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernete
 
   it('the backup component’s copy of job.sh is identical to the Helm chart’s (`npm run docs` updates the copy)', () => {
     expect(readFileSync(join(CHART_PATH, 'files/job.sh'), 'utf8')).toBe(
-      readManifestFiles('components/backup/job.sh'),
+      readManifestFiles('components/backup-pvc/job.sh'),
     );
   });
 

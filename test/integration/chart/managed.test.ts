@@ -69,8 +69,8 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
         'spec',
         'containers',
       );
-      const args = listAt(container, 'args');
-      return args.length === 0 ? [] : [[name, args.join(' ')]];
+      const command = listAt(container, 'command').join(' ');
+      return /^zk-entrypoint (check|controller|upgrade-step)/.test(command) ? [[name, command]] : [];
     });
     expect(Object.fromEntries(commands)).toEqual({
       'zk-check': 'zk-entrypoint check --before-rollout --memory-limit=1Gi',

@@ -1,5 +1,5 @@
 /** Walks every pod of the chart and of the kustomize manifests, and applies the rules of a company's platform to it. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -16,8 +16,8 @@ import {
 } from '../../support/helm.ts';
 import { findPodSecurityViolations, listPods } from '../../support/kubernetes-schemas.ts';
 import { createParentChart } from '../../support/parent-chart.ts';
-import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { buildOverlay, KUBECTL_PATH, type Overlay, useApiServer } from './rendered.ts';
+import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+import { buildOverlay, KUBECTL_PATH, listKustomizations, type Overlay, useApiServer } from './rendered.ts';
 
 type Pod = ReturnType<typeof listPods>[number];
 
@@ -224,14 +224,12 @@ describe.skipIf(HELM_PATH === '')('a digest', () => {
 });
 
 describe.skipIf(KUBECTL_PATH === '')('every pod of the kustomize manifests', () => {
-  const list = (directory: string) =>
-    readdirSync(join(KUBERNETES_MANIFESTS_DIR, directory)).map((name) => `${directory}/${name}`);
-
-  it.each(list('overlays'))('has requests and limits, and only a member takes a sidecar (%s)', (overlay) =>
-    expectDefaults(buildPods({ resources: [overlay] })),
+  it.each(listKustomizations('overlays'))(
+    'has requests and limits, and only a member takes a sidecar (%s)',
+    (overlay) => expectDefaults(buildPods({ resources: [overlay] })),
   );
 
-  it.each(list('components'))('has the same defaults with %s', (component) => {
+  it.each(listKustomizations('components'))('has the same defaults with %s', (component) => {
     const needed = component.endsWith('/restore') ? ['components/backup-pvc'] : [];
     expectDefaults(buildPods({ resources: ['base'], components: [...needed, component] }));
   });

@@ -98,7 +98,6 @@ const WITH_BOOTSTRAP = listReleasesSince('e327f2b3');
 describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the released commits', () => {
   it.each<[string, Overlay, (readonly string[])?]>([
     ['the base', { resources: BASE }],
-    ['the example', { resources: ['overlays/example'] }],
     ['one member', { resources: ['overlays/development'] }],
     [
       'a name prefix, a namespace and labels',
@@ -111,7 +110,7 @@ describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the r
     ],
     [
       'components and a name suffix',
-      { resources: BASE, components: ['components/auth', 'components/backup'], nameSuffix: '-a' },
+      { resources: BASE, components: ['components/auth', 'components/backup-pvc'], nameSuffix: '-a' },
     ],
     ['a restore with a name prefix', { resources: RESTORE, namePrefix: 'shop-' }],
     [

@@ -1,10 +1,10 @@
 /** Renders manifests, and works out what Kubernetes would do with them. */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { globSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
@@ -120,4 +120,9 @@ export async function useApiServer(
     '--take-ownership',
     `--kube-apiserver=http://127.0.0.1:${port}`,
   ];
+}
+
+/** Lists the kustomizations in a directory of image/kubernetes, such as `components/tls`. */
+export function listKustomizations(directory: 'overlays' | 'components'): string[] {
+  return globSync(`${directory}/*/kustomization.yaml`, { cwd: KUBERNETES_MANIFESTS_DIR }).map(dirname);
 }

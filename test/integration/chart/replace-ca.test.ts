@@ -71,7 +71,7 @@ async function rollBack(from: string, to: string, running = from): Promise<void>
     'spec',
     'containers',
   );
-  expect(valueAt(container, 'args')).toContain('--replicas=255');
+  expect(valueAt(container, 'command')).toContain('--replicas=255');
   const variable = listAt(container, 'env').find((each) => valueAt(each, 'name') === 'UPGRADE_CA_STEPS');
   const { sets, ensemble } = await observe(from, Array(3).fill(running));
   const cluster = { get: async () => ({ statefulsets: sets, pods: ensemble.pods }) };

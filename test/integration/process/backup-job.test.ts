@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { fetchToolOrSkip } from '../../support/helm.ts';
 import { runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
-const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
+const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup-pvc/job.sh');
 const ARCHIVE_BYTES = 10_000_000;
 
 /** A fake kubectl for members that accept every archive. It runs $BEFORE first. zk-0 hangs at the step in $STALL. */

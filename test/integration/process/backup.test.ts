@@ -175,15 +175,6 @@ describe('the restore command', () => {
     expect(restored).toEqual(buildTxns(1, 1, 3).map(({ zxid }) => zxid));
   });
 
-  it('a dry run fails if an old kubectl-zk runs it, because that plugin would go on to empty the other members', async () => {
-    const member = await createStoppedMember(HEALTHY);
-    writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), 'restore\n');
-    expect(await member.run('restore', '-', '--dry-run')).toMatchObject({
-      exitCode: 64,
-      stderr: expect.stringContaining('too old for --dry-run'),
-    });
-  });
-
   it('restore --join, which empties a member so that it syncs from its peers, is refused on a standalone server and keeps the data', async () => {
     const member = await createStoppedMember(HEALTHY);
     writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), '');

@@ -40,7 +40,7 @@ describe('a member whose own host name does not resolve', () => {
   });
 
   it('the member refuses to start if ZK_STRICT is true', async () => {
-    const ignoredCodes = 'ZK-PEER-003,ZK-PEER-014,ZK-DISTRIBUTION-003,ZK-DISTRIBUTION-007';
+    const ignoredCodes = 'ZK-PEER-003,ZK-PEER-014,ZK-DISTRIBUTION-007';
     const strict = { ZK_DNS_TIMEOUT: '0', ZK_STRICT: 'true', ZK_IGNORE_FINDINGS: ignoredCodes };
     const { exitCode, reason } = await (await startUnresolvableMember(strict)).waitForExit();
     expect([exitCode, reason]).toEqual([78, expect.stringContaining('ZK-PEER-005')]);

@@ -17,7 +17,7 @@ const ORDERS = { ZK_CLUSTER_NAME: 'orders', ZK_STRICT: 'true' };
  * The fake ZooKeeper installation of these tests always causes these warnings. They are ignored because
  * ZK_STRICT would turn them into errors.
  */
-const IGNORED_FINDINGS = { ZK_IGNORE_FINDINGS: 'ZK-DISTRIBUTION-003,ZK-DISTRIBUTION-007' };
+const IGNORED_FINDINGS = { ZK_IGNORE_FINDINGS: 'ZK-DISTRIBUTION-007' };
 
 const servedWithoutMember = { known: [2, 3] };
 

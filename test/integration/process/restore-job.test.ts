@@ -4,20 +4,20 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
-const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
+const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup-pvc/job.sh');
 
 /**
  * A fake kubectl for new members that wait for an archive. The upload to the pod in $FAILING fails, and that pod then
  * stops waiting if $STOPS_WAITING is set. The pods are Ready once every one of them has stopped waiting. The check of
- * the selection exits with $EMPTY_CHECK_CODE for an empty catalog, and with $CHECK_CODE for any other. $DENIAL is the error of the first exec.
+ * the selection exits with $CHECK_CODE. $DENIAL is the error of the first exec.
  */
 const FAKE_KUBECTL = `
 cd "$DIRECTORY"
 case "$*" in
   get*) [ ! -e zk-0 ] || [ ! -e zk-1 ] || [ ! -e zk-2 ] || printf True ;;
   *' latest --upload=zk.tar')
-    if [ "$(cat)" = end ]; then code=$EMPTY_CHECK_CODE; else code=$CHECK_CODE; fi
-    [ -z "$code" ] || exit "$code"
+    cat >/dev/null
+    [ -z "$CHECK_CODE" ] || exit "$CHECK_CODE"
     [ -z "$REFUSAL" ] || echo "refuse $REFUSAL"; echo end ;;
   *' wants-upload')
     if [ -n "$DENIAL" ] && [ ! -e denied ]; then touch denied; echo "$DENIAL" >&2; exit 1; fi
@@ -77,20 +77,16 @@ it('the restore job uploads nothing if the member finds its selection outdated',
   });
 });
 
-it.each([
-  [{ EMPTY_CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
-  [{ CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
-])('the restore job fails if it cannot check its selection (%j)', async (variables, message) => {
-  expect(await runRestoreJob(variables)).toEqual({ exitCode: 1, lastLine: expect.stringContaining(message) });
-});
+it.each([[{ CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated']])(
+  'the restore job fails if it cannot check its selection (%j)',
+  async (variables, message) => {
+    expect(await runRestoreJob(variables)).toEqual({
+      exitCode: 1,
+      lastLine: expect.stringContaining(message),
+    });
+  },
+);
 
 it('the restore job restores a named archive from storage that it may not list', async () => {
   expect(await runRestoreJob({ LISTING_FAILS: '1' })).toMatchObject({ exitCode: 0 });
 });
-
-it.each(['64', '78'])(
-  'the restore job skips the check for members of an earlier version (exit code %s)',
-  async (code) => {
-    expect(await runRestoreJob({ EMPTY_CHECK_CODE: code, CHECK_CODE: code })).toMatchObject({ exitCode: 0 });
-  },
-);

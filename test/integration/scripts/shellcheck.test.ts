@@ -45,7 +45,7 @@ describe.skipIf(fetched.status !== 0)('ShellCheck', () => {
   it('ShellCheck reports no problems in any shell script of the repository', async () => {
     const scripts = await findShellScripts();
     expect(scripts).toEqual(
-      expect.arrayContaining(['.ci/run', 'bin/kubectl-zk', 'image/bin/zk-live', 'scripts/lib/common.sh']),
+      expect.arrayContaining(['.ci/run', 'image/bin/zk-live', 'scripts/lib/common.sh']),
     );
     expect(await shellcheck(scripts.filter((path) => path !== LAUNCHER))).toEqual({
       exitCode: 0,

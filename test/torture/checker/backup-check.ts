@@ -47,8 +47,7 @@ export class BackupCheck {
 
   async run(): Promise<Violation[]> {
     const checkStartMs = Date.now();
-    // Skip members that a rollout has switched to an earlier zk-entrypoint version, which has no `backup`
-    // command.
+    // Only this build's archives are under test.
     const membersWithBackupCommand = this.#cluster.membersWithPods.filter(
       ({ program }) => program === this.#cluster.environment.program,
     );

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import { createLocalEnsemble, type LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
@@ -90,8 +89,7 @@ export class Pods {
     { failAt, stdoutFile }: { failAt?: string | undefined; stdoutFile?: string } = {},
   ) {
     const bin = dirname(this.options.program);
-    // Earlier builds have only the shell script.
-    const plugin = [join(bin, '../dist/kubectl-zk.cjs')].find(existsSync) ?? join(bin, 'kubectl-zk');
+    const plugin = join(bin, '../dist/kubectl-zk.cjs');
     const ensemble = { ...this.ensemble, members: this.members };
     return createKubectlZk(ensemble, this.#launch, { plugin, ...(stdoutFile && { stdoutFile }) })(
       args,

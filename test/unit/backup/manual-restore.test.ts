@@ -52,12 +52,7 @@ it.each([
   expect(chooseEpochWithPeers(ARCHIVE_ID, ownEpoch, peers, NOW_MS)).toBeGreaterThan(EPOCH + 1);
 });
 
-const earlierVersion = { history: deriveRestoredHistoryId('', EPOCH), unservedSince: undefined };
-
 it.each([
-  ['a restore by an earlier version', earlierVersion, ['run this image there']],
-  ['such a restore that has served', { ...earlierVersion, isDifferent: false }, []],
-  ['such a restore, which diverged after an upgrade', { ...earlierVersion, isHistoryConfirmed: true }, []],
   ['the same restore', {}, []],
   ['data that has served', { ...otherArchive, unservedSince: undefined }, []],
   ['a lower epoch', { ...otherArchive, restored: EPOCH - 1 }, ['restore this archive there too']],

@@ -15,6 +15,7 @@ export function reportOf(id: number, overrides: Partial<MemberReport> = {}): Mem
   return {
     pod: `zk-${id - 1}`,
     id,
+    fingerprint: `volume-${id}`,
     ensemble: { name: 'zk', domain: 'zk' },
     members: THREE_VOTERS,
     zookeeper: '3.9.6',

@@ -65,7 +65,7 @@ describe('the description of a restore', () => {
 });
 
 describe('passing reports and plans between pods', () => {
-  const reports = [1, 2, 3].map((id) => reportOf(id, { fingerprint: `volume-${id}` }));
+  const reports = [1, 2, 3].map((id) => reportOf(id));
   const [report] = reports as [MemberReport];
 
   it.each<[string, Partial<MemberReport>, boolean]>([
@@ -77,10 +77,6 @@ describe('passing reports and plans between pods', () => {
     expect(isPlanForMember(decodePlan(encodeStepData(plan(reports).plan)), { ...report, ...member })).toBe(
       isAccepted,
     );
-  });
-
-  it('the plan of an earlier version, which has no fingerprints, is accepted', () => {
-    expect(isPlanForMember({ pods: [{ pod: 'zk-0', id: 1 }] }, report)).toBe(true);
   });
 
   it('a report with keys of a later version is accepted', () => {

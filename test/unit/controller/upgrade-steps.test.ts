@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { translateEarlierStep } from '../../../src/controller/earlier-charts.ts';
 import { CHART_VALUES, nameChartValues } from '../../../src/controller/hooks/chart-values.ts';
 import { waitForImage } from '../../../src/controller/hooks/wait.ts';
 import { createFinding } from '../../../src/findings/finding.ts';
@@ -75,29 +74,6 @@ function createSession(list: (nowMs: number) => readonly object[], deniedType = 
     sleep,
   } as unknown as Session;
 }
-
-const translate = (step: string, variant: string) =>
-  translateEarlierStep(step, { UPGRADE_STEP: variant, UPGRADE_JOB: 'job0' }, 'zk', () => ({
-    voters: 3,
-    observers: 0,
-  }));
-
-/** Runs the hook of the chart of 419b632f. */
-function waitForJob(session: Session): Promise<void> {
-  const action = translate('roll-out', 'wait');
-  if (typeof action === 'string') throw new Error(`the hook became ${action}`);
-  return action(session);
-}
-
-it.each([
-  ['prepare', 'check', 'check-size'],
-  ['prepare', 'check-rollback', 'check-rollback'],
-  ['roll-out', 'wait-for-controller', 'wait-for-controller'],
-  ['roll-out', '', 'roll-out'],
-  ['check-size', 'wait', 'check-size'],
-])('the step %s with UPGRADE_STEP=%s means %s', (step, variant, expected) => {
-  expect(translate(step, variant)).toBe(expected);
-});
 
 async function describeStatus(items: readonly object[], deniedType = ''): Promise<string> {
   const { pods, statefulsets: statefulSets } = parseResources({ items: [...MEMBER, ...items] });
@@ -184,22 +160,12 @@ it('`status` needs no permission for Jobs if the pod exists', async () => {
   expect(await describeStatus([job(), NO_IMAGE], 'jobs')).toContain('zk:typo');
 });
 
-it.each<[string, object[], string]>([
-  ['has failed', [job('Failed'), FAILED], 'zk-1 is on hold'],
-  ['cannot pull its image', [job(), NO_IMAGE], 'zk:typo'],
-  ['exceeds the quota', [job(), QUOTA], 'exceeded quota'],
-  ['is gone', [], 'was deleted'],
-])('the hook fails with the cause if the Job %s', async (_, items, cause) => {
-  await expect(waitForJob(createSession(() => items))).rejects.toThrow(cause);
-});
-
 it.each([
   [NO_NODE, 200_000],
   [NO_IMAGE, 20_000],
 ])('the hooks outlast a delay that passes', async (delayed, delayMs) => {
   const createLater = (items: object[]) =>
     createSession((nowMs) => (nowMs < delayMs ? [job(), delayed] : items));
-  await expect(waitForJob(createLater([job('Complete')]))).resolves.toBeUndefined();
   await expect(waitForImage(createLater([pod('Running', {})]), 'zk', 'job0-a')).resolves.toBeUndefined();
 });
 

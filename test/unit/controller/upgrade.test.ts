@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { translateEarlierStep } from '../../../src/controller/earlier-charts.ts';
 import { checkRollback, checkUpgrade } from '../../../src/controller/hooks/check.ts';
 import { rollOut } from '../../../src/controller/roll-out.ts';
 import { describeOutdatedPods } from '../../../src/operations/cluster/outdated-pods.ts';
@@ -351,20 +350,14 @@ describe('the Job before a rollback that can delete PVCs', () => {
 });
 
 describe('the Job before a managed upgrade', () => {
-  const prepare = (voters: Voters, count: number, name = 'zk') => {
-    const action = translateEarlierStep('prepare', {}, name, () => ({ voters: count, observers: 0 }));
-    if (typeof action === 'string') throw new Error(`prepare became ${action}`);
-    return action(voters.session);
-  };
-  const check = (voters: Voters, count: number) =>
-    checkUpgrade(voters.session, 'zk', { voters: count, observers: 0 });
+  const check = (voters: Voters, count: number, name = 'zk') =>
+    checkUpgrade(voters.session, name, { voters: count, observers: 0 });
 
   it.each<[number, number, Partial<Voters>]>([
     [3, 1, {}],
     [3, 1, { isOrphaned: true }],
     [3, 1, { markedId: 2 }],
     [5, 3, { markedId: 0 }],
-    [3, 1, { readSizeCode: 64 }],
     [5, 3, { readSizeCode: 69 }],
     [5, 4, { reconfigState: 'later' }],
     [3, 5, { readSizeCode: 69 }],
@@ -377,7 +370,6 @@ describe('the Job before a managed upgrade', () => {
   it.each<[Partial<Voters>, string]>([
     [{ readSizeCode: 69 }, 'did not respond in time'],
     [{ readSizeCode: 69, isOrphaned: true }, 'did not respond in time'],
-    [{ readSizeCode: 64, hasToken: false }, 'no ServiceAccount token'],
     [{ reconfigState: 'later' }, 'keep their static server list'],
   ])('refuses to delete a majority that would not leave (%j)', async (fields, reason) => {
     await expect(check(Object.assign(healthy(3), fields), 1)).rejects.toThrow(
@@ -428,21 +420,11 @@ describe('the Job before a managed upgrade', () => {
     await expect(check(Object.assign(healthy(3), { silentQueries: 6 }), 1)).resolves.toBeUndefined();
   });
 
-  it('counts the pods of a StatefulSet that was deleted with --cascade=orphan', async () => {
-    const voters = Object.assign(healthy(3), { isOrphaned: true });
-    await prepare(voters, 1);
-    expect(voters.changes).toEqual(['scale 1']);
-  });
-
-  it.each<[State[], boolean, number, string[]]>([
-    [['serving', 'serving', 'serving'], false, 1, ['scale 1']],
-    [['serving', 'serving', 'serving'], false, 5, []],
-    [['crashing', 'crashing', 'crashing'], false, 3, []],
-    [['serving', 'serving', 'crashing'], true, 2, []],
-  ])('lets %j (static: %s) become %d voters', async (states, isStatic, count, changes) => {
-    const voters = Object.assign(new Voters(states), { isStatic });
-    await prepare(voters, count);
-    expect(voters.changes).toEqual(changes);
+  it.each<[State[], boolean, number]>([
+    [['crashing', 'crashing', 'crashing'], false, 3],
+    [['serving', 'serving', 'crashing'], true, 2],
+  ])('lets %j (static: %s) become %d voters', async (states, isStatic, count) => {
+    await expect(check(Object.assign(new Voters(states), { isStatic }), count)).resolves.toBeUndefined();
   });
 
   it.each<[State[], boolean, number, string]>([
@@ -458,20 +440,19 @@ describe('the Job before a managed upgrade', () => {
     [['stopping', 'serving', 'serving'], false, 1, 'zk-0 is stopping'],
   ])('does not let %j (static: %s) become %d voters', async (states, isStatic, count, reason) => {
     const voters = Object.assign(new Voters(states), { isStatic });
-    await expect(prepare(voters, count)).rejects.toThrow(reason);
     await expect(check(voters, count)).rejects.toThrow(reason);
     expect(voters.changes).toEqual([]);
   });
 
   it('does not let a static list take a second step before the members have the first', async () => {
     const voters = Object.assign(healthy(4), { ids: [0, 1, 2], isStatic: true });
-    await expect(prepare(voters, 5)).rejects.toThrow('cannot change from 3 to 5');
-    await prepare(voters, 3);
+    await expect(check(voters, 5)).rejects.toThrow('cannot change from 3 to 5');
+    await check(voters, 3);
   });
 
   it('does nothing before the first sync, when there is no StatefulSet', async () => {
     const voters = healthy(3);
-    await prepare(voters, 1, 'other');
+    await check(voters, 1, 'other');
     expect(voters.changes).toEqual([]);
   });
 });

@@ -36,7 +36,6 @@ export class Voters {
   exitCode = 78;
   /** What `upgrade-step read-size` exits with in a member. */
   readSizeCode = 0;
-  hasToken = true;
   /** As the members report it. */
   reconfigState: string | undefined;
   isOrphaned = false;
@@ -120,7 +119,6 @@ export class Voters {
       },
       spec: {
         subdomain: 'zk',
-        automountServiceAccountToken: this.hasToken,
         containers: [{ name: 'zookeeper' }],
         volumes: [
           { name: 'tmp', emptyDir: {} },

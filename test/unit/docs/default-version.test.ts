@@ -13,7 +13,6 @@ it.each([
   ['image/kubernetes/base/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/overlays/backup-s3/kustomization.yaml', /newTag: "?(\d+\.\d+)/],
   ['image/kubernetes/overlays/template/kustomization.yaml', /newTag: "(.+)"/],
-  ['image/kubernetes/overlays/example/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/tutorial.yaml', /image: zk-entrypoint:(.+)/],
   ['scripts/bench', /zk-entrypoint:(\d+\.\d+)/],
   ['test/benchmark/image-size.ts', /zk-entrypoint:(\d+\.\d+)/],

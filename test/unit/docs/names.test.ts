@@ -37,10 +37,9 @@ it('the documentation and comments mention only source paths that exist', () => 
 });
 
 it('the documentation mentions only error and warning codes that are still in use', () => {
-  // docs/retired-codes.md is skipped, because its purpose is to list the codes that are no longer in use.
-  const mentioned = documents
-    .filter((name) => name !== 'docs/retired-codes.md')
-    .flatMap((name) => readFileSync(join(root, name), 'utf8').match(/\bZK-[A-Z]+-\d{3}\b/g) ?? []);
+  const mentioned = documents.flatMap(
+    (name) => readFileSync(join(root, name), 'utf8').match(/\bZK-[A-Z]+-\d{3}\b/g) ?? [],
+  );
   expect(mentioned.length).toBeGreaterThan(10);
   expect(mentioned.filter((code) => !Object.hasOwn(findingCatalog, code))).toEqual([]);
 });

@@ -1,19 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renderErrorsPage, renderRetiredCodesPage } from '../../../scripts/generate/errors-page.ts';
-import { ignoredCodesType } from '../../../src/config/settings/definitions/supervisor.ts';
+import { renderErrorsPage } from '../../../scripts/generate/errors-page.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
 import { findingCatalog } from '../../../src/findings/catalog.ts';
-import { retiredCodes } from '../../../src/findings/codes/retired.ts';
 import { riskyValueWarningList } from '../../../src/findings/codes/setting-values.ts';
-import {
-  explainCode,
-  explainRetiredCode,
-  listAllCodes,
-  sortedCodes,
-  toJsonFinding,
-} from '../../../src/findings/explain.ts';
+import { explainCode, listAllCodes, sortedCodes, toJsonFinding } from '../../../src/findings/explain.ts';
 import { createFinding } from '../../../src/findings/finding.ts';
 import { getKeyFirstVersions } from '../../../src/zookeeper/config-keys.ts';
 
@@ -147,19 +139,13 @@ describe('the command "check --explain"', () => {
 });
 
 describe('the generated documentation of error codes', () => {
-  it('docs/errors.md and docs/retired-codes.md are up to date (run npm run docs)', () => {
+  it('docs/errors.md is up to date (run npm run docs)', () => {
     expect(readFile('docs/errors.md')).toBe(renderErrorsPage());
-    expect(readFile('docs/retired-codes.md')).toBe(renderRetiredCodesPage());
   });
 
-  it('docs/errors.md has exactly one anchor for every current code, retired code and renamed section', () => {
+  it('docs/errors.md has exactly one anchor for every code and renamed section', () => {
     const page = renderErrorsPage();
-    const names = [
-      ...sortedCodes,
-      ...Object.keys(retiredCodes),
-      'exit-statuses',
-      'codes-of-earlier-releases',
-    ];
+    const names = [...sortedCodes, 'exit-statuses'];
     expect(names.filter((name) => page.split(`<a id="${name.toLowerCase()}">`).length !== 2)).toEqual([]);
   });
 });
@@ -175,16 +161,3 @@ it('an error or warning in JSON output always has the same fields in the same or
     'link',
   ]);
 });
-
-it.each(Object.entries(retiredCodes))(
-  'an error or warning code that is no longer used still has an explanation and is still accepted in ZK_IGNORE_FINDINGS (code: %s)',
-  (code, replacement) => {
-    expect(code in findingCatalog).toBe(false);
-    expect(explainRetiredCode(code)).toMatch(/^.+$/);
-    expect(explainRetiredCode(code)).toContain(replacement);
-    const ignored = ignoredCodesType.parse(`ZK-PURGE-001,${code}`);
-    expect(ignored).toMatchObject({
-      value: ['ZK-PURGE-001', ...(replacement in findingCatalog ? [replacement] : [])],
-    });
-  },
-);

@@ -148,10 +148,9 @@ describe('applying ZK_STRICT and ZK_IGNORE_FINDINGS', () => {
 });
 
 it.each<[string, RegExp, RegExp]>([
-  ['ZK-PURGE-0O1', /contains an unknown finding code \(ZK-PURGE-0O1\)/, /check --explain` to list all codes/],
   ['ZK-PURGE-001,ZK-VOLUME-001', /contains ZK-VOLUME-001, but errors cannot be ignored/, /ZK_CONSENT/],
 ])(
-  'ZK_IGNORE_FINDINGS is rejected if it contains an unknown code or the code of an error (value: %s)',
+  'ZK_IGNORE_FINDINGS is rejected if it contains the code of an error (value: %s)',
   (text, problem, remedy) => {
     expect(ignoredCodesType.parse(text)).toMatchObject({
       ok: false,

@@ -78,20 +78,6 @@ describe('the HTTP health endpoints', () => {
     },
   );
 
-  // Older zk-entrypoint versions reject a /status response above 64 KiB, because they assume that another program sent it.
-  it('/status stays below 64 KiB by omitting some diagnostic messages, and reports how many were omitted', () => {
-    const texts = { subject: 'ZK_Ü', problem: 'is wrong '.repeat(20), remedy: 'correct it' };
-    const note = { code: 'ZK-X-001', severity: 'note', ...texts } as const;
-    const findings = [...Array(1_000).fill(note), { ...note, severity: 'error' }];
-    const { body } = get('/status', createRouteInput({ findings }, { ruok: 'imok' }));
-    expect(Buffer.byteLength(body)).toBeLessThan(63 * 1_024);
-    const parsed = JSON.parse(body);
-    expect(parsed.findings[0].severity).toBe('error');
-    expect(parsed.findings.length).toBeGreaterThan(50);
-    expect(parsed.findings.length + parsed.findingsLeftOut).toBe(findings.length);
-    expect(get('/status').body).not.toContain('findingsLeftOut');
-  });
-
   it('/metrics is served in the Prometheus text format', () => {
     expect(get('/metrics')).toMatchObject({
       status: 200,

@@ -21,9 +21,7 @@ const CONTAINERS: Record<string, Container> = {
   'alias-of-a': { id: 1 },
   'zk-2': { id: 2 },
   observer: { id: 4, sees: { 4: HEALTHY } },
-  earlier: { id: 3, sees: { 1: { details: { history: HISTORY } }, 3: { details: { history: HISTORY } } } },
   clone: { id: 3, sees: { 3: { details: { startedAt: 'later', history: HISTORY } } } },
-  'earlier-twin': { id: 3, sees: { 3: { details: { history: { id: 'other', since: SINCE } } } } },
   stranger: { id: 9, sees: { 1: undefined, 2: undefined, 3: undefined, 9: HEALTHY } },
   firewalled: { id: 3, sees: { 1: {} } },
   'firewalled-empty': { id: 3, sees: { 1: { ...HEALTHY, isHealthPortClosed: true } } },
@@ -62,7 +60,6 @@ async function collect(members: string, without: string[]) {
 
 it.each([
   ['a,b,c', [], []],
-  ['a,b,earlier', [], []],
   ['observer,a,b,c', [], []],
   ['a,b,down', ['down'], ['zk-2']],
   ['a,b', ['zk-2'], ['zk-2']],
@@ -89,7 +86,6 @@ it.each([
   ['a,b', [], 'the ensemble also has zk-2'],
   ['a,down', ['down'], 'the ensemble also has zk-1, zk-2'],
   ['a,b,clone', [], 'do not belong to one ensemble'],
-  ['a,earlier-twin,down', ['down'], 'do not belong to one ensemble'],
   ['a,b,c,stranger', [], 'do not belong to one ensemble'],
   ['a,b,firewalled', [], 'port 8090 of host1'],
   ['a,b,firewalled-empty', [], 'port 8090 of host1'],

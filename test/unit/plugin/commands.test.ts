@@ -477,16 +477,6 @@ describe('restore', () => {
       output: containing('again with --source zk-1/before-restore'),
     });
   });
-
-  it('explains that the pods run an earlier version', async () => {
-    const cluster = Object.assign(new MemoryCluster(), {
-      answer: () => failWith(64, 'error: unknown command'),
-    });
-    expect(await cluster.run('restore zk.tar')).toMatchObject({
-      exitCode: 69,
-      output: containing('zk-0 runs an earlier version'),
-    });
-  });
 });
 
 describe('backup', () => {

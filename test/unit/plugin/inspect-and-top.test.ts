@@ -35,10 +35,10 @@ it('top adds up the clients of all members, counts the writes once, and names th
 it('top shows addresses without the permission to look them up, and marks a missing member', async () => {
   const cluster = createLoadedCluster();
   cluster.inject = (call, index) => (call === 'get pods' && index > 0 ? 'forbidden' : undefined);
-  cluster.answer = (pod) => (pod === 'zk-1' ? failWith(64, "error: unknown command 'top'") : measureIn(pod));
+  cluster.answer = (pod) => (pod === 'zk-1' ? failWith(69, 'the server is not running') : measureIn(pod));
   const { exitCode, output } = await cluster.run('top');
   expect(exitCode).toBe(1);
-  expect(output).toMatch(/^PARTIAL RESULT: the clients of zk-1 are missing: its image is too old/);
+  expect(output).toMatch(/^PARTIAL RESULT: the clients of zk-1 are missing: the server is not running/);
   expect(output).toMatch(/200 +2 +0 +2 +4 +10\.0\.0\.7\n/);
 });
 

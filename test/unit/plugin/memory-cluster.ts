@@ -430,7 +430,7 @@ export class MemoryCluster {
         return succeed(ARCHIVE);
       case 'plan':
         return succeed(
-          `plan P\nloss every write after 03:00\n${lines('pod', members)}${lines('stage', pending)}${switched.size > 0 ? 'resumed true\n' : ''}`,
+          `plan P\nloss every write after 03:00\noutcome Restore complete.\noffer undo\noffer delete-quarantine\n${lines('pod', members)}${lines('stage', pending)}${switched.size > 0 ? 'resumed true\n' : ''}`,
         );
       case 'stage':
         staged.add(pod);

@@ -2,7 +2,7 @@
 # select the pods of a Helm release or of another overlay in the namespace. List it after network-policy.
 #
 # The base cannot do this itself, because the pods of earlier versions lack the label, and would drop out of the Services
-# during an upgrade. See docs/earlier-builds.md.
+# during an upgrade.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,5 @@
 import type { FindingCode } from '../../../findings/catalog.ts';
-import { isRetiredCode, resolveFindingCode } from '../../../findings/finding.ts';
+import { resolveFindingCode } from '../../../findings/finding.ts';
 import { codesBySeverity } from '../../../findings/severities.ts';
 import type { StrictMode } from '../../../findings/store.ts';
 import { formatShortList } from '../../../util/escape.ts';
@@ -129,26 +129,17 @@ export const metricsSettings = {
   }),
 };
 
-export const ignoredCodesType: ValueType<readonly FindingCode[]> = {
+export const ignoredCodesType: ValueType<readonly string[]> = {
   description: 'a comma-separated list of warning and note codes',
   parse(text) {
     const codeTexts = splitList(text);
-    // Accept the codes that only earlier versions reported, so that the setting stays valid after an upgrade. If an
-    // error has replaced such a code, listing the code has no effect, because errors are never ignored.
-    const currentCodes = codeTexts.filter((item) => !isRetiredCode(item));
-    const unknownCodes = currentCodes.filter((item) => resolveFindingCode(item) === undefined);
-    if (unknownCodes.length > 0)
-      return rejectValue(
-        `contains an unknown finding code (${formatShortList(unknownCodes)})`,
-        'run `zk-entrypoint check --explain` to list all codes',
-      );
-    const errorCodes = resolveCodes(currentCodes).filter((code) => codesBySeverity.error.includes(code));
+    const errorCodes = resolveCodes(codeTexts).filter((code) => codesBySeverity.error.includes(code));
     if (errorCodes.length > 0)
       return rejectValue(
         `contains ${formatShortList(errorCodes)}, but errors cannot be ignored`,
         'list only warning and note codes, and fix the cause of the error (if it can be overridden, its message has a token for ZK_CONSENT)',
       );
-    return acceptValue(resolveCodes(codeTexts));
+    return acceptValue([...new Set(codeTexts.map((item) => item.toUpperCase()))]);
   },
 };
 

@@ -40,7 +40,6 @@ export function createConfigSaver(
       : undefined;
   };
   return async () => {
-    await addClientPorts(settings);
     if ((await findUnsavedConfiguration()) === undefined) return;
     await pause(WRITE_GRACE_MS, signal);
     const configuration = signal.aborted ? undefined : await findUnsavedConfiguration();
@@ -56,18 +55,6 @@ export function createConfigSaver(
     if (message !== lastLoggedMessage) log.write('warn', message);
     lastLoggedMessage = message;
   };
-}
-
-/**
- * Adds the client ports to the dynamic configuration file on the volume. After a rollback, the build of commit
- * 46140bbc cannot restart a removed member without them. ZooKeeper drops the ports whenever it rewrites the file, which it does at
- * each reconfig and each start. Editing the file is safe, because ZooKeeper reads it only when it starts.
- */
-export async function addClientPorts(settings: VolumeSettings): Promise<void> {
-  const { committed } = await readStoredDynamicConfigAsync(settings);
-  if (committed === undefined || committed.hasClientPorts) return;
-  // A failed write is ignored, because only earlier versions of zk-entrypoint need the client ports in this file.
-  await writeConfigFile(renderCommittedConfig(settings, committed, 'zoo.cfg.dynamic')).catch(() => undefined);
 }
 
 function writeConfigFile({ path, content, mode }: RenderedFile): Promise<void> {

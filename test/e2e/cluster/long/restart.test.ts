@@ -1,12 +1,8 @@
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
-import { eventually, IMAGE, IMAGE_NAME } from '../../../support/cluster-ensemble/cluster.ts';
+import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
-
-/** The last version without `zk-entrypoint plan-restart`. scripts/lib/cluster/suite.sh loads its image. */
-const OLD_TAG = '9e4596ff';
-const OLD_IMAGE = `${IMAGE.registry}/${IMAGE.repository}:${OLD_TAG}`;
 
 /** Runs `kubectl zk restart`, and returns the pods in the order in which it restarted them. */
 async function restart(namespace: Namespace, ...args: readonly string[]): Promise<string[]> {
@@ -46,31 +42,6 @@ it('`kubectl zk restart` restarts all pods with only one leader election, and re
   expect((await ensemble.pods()).map(({ uid }) => uid)).toEqual(uids);
   await namespace.kubectl('zk', 'release', leader.name);
   await ensemble.waitUntilHealthy();
-  await writer.verifyNoWriteLost();
-});
-
-it('`kubectl zk restart` can finish an image upgrade once one pod has been upgraded by hand, and can also roll the upgrade back', async () => {
-  const ensemble = await installChart(
-    'restart-upgrade',
-    '--set=updateStrategy.type=OnDelete',
-    `--set-string=image.tag=${OLD_TAG}`,
-  );
-  const { namespace } = ensemble;
-  await ensemble.waitUntilHealthy();
-  const writer = await useWriter(ensemble);
-  const images = async () => (await ensemble.pods()).map(({ image }) => image);
-
-  await namespace.kubectl('set', 'image', 'statefulset/zk', `zookeeper=${IMAGE_NAME}`);
-  const refused = await namespace.tryRun('kubectl', 'zk', 'restart');
-  expect(refused).toMatchObject({ exitCode: 69, stderr: expect.stringContaining('restart --outdated') });
-  await namespace.kubectl('delete', 'pod', (await ensemble.leader()).name === 'zk-1' ? 'zk-2' : 'zk-1');
-  await ensemble.waitUntilHealthy();
-  expect(await restart(namespace, '--outdated')).toHaveLength(2);
-  expect(await images()).toEqual(Array(3).fill(IMAGE_NAME));
-
-  await namespace.kubectl('set', 'image', 'statefulset/zk', `zookeeper=${OLD_IMAGE}`);
-  expect(await restart(namespace)).toHaveLength(3);
-  expect(await images()).toEqual(Array(3).fill(OLD_IMAGE));
   await writer.verifyNoWriteLost();
 });
 

@@ -100,7 +100,7 @@ it.each([3, 5])(
     const namespace = await useNamespace('restore-old-plugin');
     const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
     const writer = await useWriter(ensemble);
-    const plugin = join(PREVIOUS_FILES, 'bin/kubectl-zk');
+    const plugin = `node ${join(PREVIOUS_FILES, 'dist/kubectl-zk.cjs')}`;
     await namespace.kubectl('scale', 'statefulset/zk', `--replicas=${size}`);
     await ensemble.waitUntilHealthy(size);
     const kept = await collectWrites(writer);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ignoredCodesType } from '../../../../src/config/settings/definitions/supervisor.ts';
 import { readSettings } from '../../../../src/config/settings/read.ts';
+import { resolveWith } from '../validation/resolve-config.ts';
 
 /**
  * How often a test repeats an item to build a huge value. The value is too large for an environment variable,
@@ -15,10 +15,7 @@ function readFromFile(name: string, text: string) {
 }
 
 it.each([
-  ['ZK_IGNORE_FINDINGS', 'nonsense,'],
   ['ZK_IGNORE_FINDINGS', 'ZK-VOLUME-001,'],
-  // This item has no trailing comma, so repeating it produces one huge list item instead of many small ones.
-  ['ZK_IGNORE_FINDINGS', 'ZK-PURGE-001'],
   ['ZK_4LW_WHITELIST', 'nope,'],
   ['ZK_CONSENT', 'yes,'],
   ['ZK_CONSENT', 'shrink:zk-0:'],
@@ -32,10 +29,13 @@ it.each([
   },
 );
 
-it('if ZK_IGNORE_FINDINGS lists 1,000 unknown warning codes, the error message shows only the first five', () => {
-  const codes = Array.from({ length: 1_000 }, (_, index) => `no-code-${index}`);
-  const problem = expect.stringContaining('(no-code-0, no-code-1, no-code-2, no-code-3, no-code-4, …)');
-  expect(ignoredCodesType.parse(codes.join())).toMatchObject({ problem });
+it('unknown codes in ZK_IGNORE_FINDINGS cause a warning that shows the first five, even with ZK_STRICT=all', async () => {
+  const ZK_IGNORE_FINDINGS = Array.from({ length: 1_000 }, (_, index) => `NO-${index}`).join();
+  const { findings } = await resolveWith({ ZK_IGNORE_FINDINGS, ZK_STRICT: 'all' });
+  expect(findings.find(({ subject }) => subject === 'ZK_IGNORE_FINDINGS')).toMatchObject({
+    severity: 'warning',
+    problem: expect.stringContaining('NO-0, NO-1, NO-2, NO-3, NO-4, …'),
+  });
 });
 
 it('a warning code that is listed many times in ZK_IGNORE_FINDINGS is kept only once', () => {

@@ -41,11 +41,10 @@ in_pod() ( # POD COMMAND...
 
 # Succeeds if ZooKeeper in the pod serves clients, and returns 2 if kubectl cannot ask it. ZooKeeper is queried directly, because
 # a pod can be Ready without a quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
-# Without ZK_BACKUP_SCHEDULED=false, members of commit e327f2b3 would take this script for its earlier version.
 is_serving() { # POD
   ready=$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}') || return 2
   [ "$ready" = True ] || return 1
-  in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving ZK_BACKUP_SCHEDULED=false zk-entrypoint ready </dev/null >/dev/null && return
+  in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving zk-entrypoint ready </dev/null >/dev/null && return
   # kubectl exits with 1 for its own errors too.
   [ -e "$work/stalled-$1" ] || in_pod "$1" true </dev/null >/dev/null 2>&1 || return 2
   return 1
@@ -54,11 +53,6 @@ is_serving() { # POD
 # Runs a step in $pod. `answer` then prints its instructions of one kind.
 ask() { in_pod "$pod" zk-entrypoint backup-step "$@" >"$work/answer" && grep -qx end "$work/answer"; } # STEP FLAG...
 answer() { sed -n "s/^$1 //p" "$work/answer"; }                                                        # KIND
-
-runs_earlier_version() {
-  ask ping </dev/null 2>/dev/null
-  [ $? = 64 ]
-}
 
 ## Storage
 
@@ -343,38 +337,7 @@ back_up_member() {
   done
 }
 
-# Prints the ensemble and the last zxid of an archive in the catalog, for members that lack `backup-step`.
-summarize() { # NAME
-  [ ! -e "$work/heads/$1" ] || tr -cd '!-~' <"$work/heads/$1" |
-    sed -n 's/.*"ensemble":\({[^}]*}\).*"last":{"zxid":"\([0-9a-f]*\)".*/\1 0x\2/p'
-}
-
 list_archives() { grep '\.tar$' "$work/names" | sort -r; }
-
-# Backs up a member that runs an earlier version. It cannot tell whether its data continues the stored history, so
-# nothing is deleted.
-back_up_earlier_member() {
-  # Without the variable, the verification would already update the backup metric.
-  upload_archive && load "$upload" | relay storage member | in_pod "$pod" env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify - || return
-  if [ -z "${SAVE-}" ]; then
-    read_catalog_with_upload
-    new=$(summarize "$unique_name")
-    for name in $(list_archives); do
-      old=$(summarize "$name")
-      if [ -z "$old" ] || [ "${old% *}" != "${new% *}" ]; then continue; fi
-      [ $((${new#* })) -lt $((${old#* })) ] || break
-      refusal="the data does not continue the history in $name: the zxid went back from ${old#* } to ${new#* }. The job has stored and deleted no archive in $location.
-If the ensemble has lost its data, restore a backup. Otherwise upgrade the members' image, and run the job again."
-      return 1
-    done
-    if [ -z "${TIDY-}" ]; then
-      if grep -vxF "$upload" "$work/names" | grep -q "^${FILE%.tar}.*\.tar"; then FILE=$stem.tar; fi
-      echo "warning: old archives are not deleted while $pod runs an earlier version of zk-entrypoint; upgrade its image" >&2
-    fi
-  fi
-  publish
-  load "$FILE" | relay storage member | in_pod "$pod" zk-entrypoint backup --verify - >/dev/null || echo "warning: $pod did not update the backup metric" >&2
-}
 
 back_up() { # POD...
   require_count KEEP "${KEEP-}"
@@ -389,7 +352,7 @@ back_up() { # POD...
     echo "reading the archives in $location"
     read_catalog
   fi
-  refusal='' has_loss=false earlier_pods='' postponed_pods='' unreachable_pods='' may_postpone=true
+  refusal='' has_loss=false postponed_pods='' unreachable_pods='' may_postpone=true
   [ $# -gt 1 ] || may_postpone=false
   for pod; do
     is_serving "$pod" || case $? in
@@ -399,18 +362,12 @@ back_up() { # POD...
         unreachable_pods="$unreachable_pods $pod" && continue
         ;;
     esac
-    if runs_earlier_version; then earlier_pods="$earlier_pods $pod" && continue; fi
     if back_up_member; then return; fi
   done
   may_postpone=false
   for pod in $postponed_pods; do
     if is_serving "$pod" && back_up_member; then return; fi
   done
-  if [ -z "$refusal" ]; then
-    for pod in $earlier_pods; do
-      if back_up_earlier_member; then return; fi
-    done
-  fi
   [ ! -s "$work/first-byte" ] || discard_upload
   [ -z "${SAVE-}" ] || location='the custom storage'
   cause=${unreachable_pods:+; kubectl could not reach$unreachable_pods through the API server, see its errors above}
@@ -418,18 +375,6 @@ back_up() { # POD...
 }
 
 ## Restore
-
-# Selects the newest archive for a member that runs an earlier version, unless there is any doubt about it.
-select_newest() {
-  FILE=$(list_archives | head -n 1)
-  new=$(summarize "$FILE")
-  for name in $(list_archives); do
-    old=$(summarize "$name")
-    if [ -z "$new" ] || { [ -n "$old" ] && { [ "${old% *}" != "${new% *}" ] || [ $((${new#* })) -lt $((${old#* })) ]; }; }; then
-      fail "the archives in $location do not form one history; name the archive instead of \"latest\""
-    fi
-  done
-}
 
 select_archive() {
   FILE=${RESTORE_FROM##*[:/]}
@@ -439,12 +384,8 @@ select_archive() {
     echo "reading the archives in $location"
     read_catalog
     [ -n "$(list_archives)" ] || fail "there is no archive in $location"
-    if runs_earlier_version; then
-      select_newest
-    else
-      ask latest <"$work/catalog" || fail "cannot select the latest archive in $location"
-      FILE=$(answer restore)
-    fi
+    ask latest <"$work/catalog" || fail "cannot select the latest archive in $location"
+    FILE=$(answer restore)
   fi
   export FILE
 }
@@ -470,11 +411,6 @@ fetch_archive() { # POD
 # Refuses an archive name or a time that is left over from an earlier restore.
 check_selection() {
   [ -z "${LOAD-}" ] || return 0
-  # An earlier version cannot check: it lacks the step (64), or tries to select from the empty catalog (78).
-  echo end | ask latest "--upload=$FILE" 2>/dev/null || case $? in
-    64 | 78) return 0 ;;
-    *) fail "$pod did not answer whether $FILE is outdated" ;;
-  esac
   # Credentials for a named archive need not allow a listing.
   if ! [ -e "$work/catalog" ] && ! (read_catalog) 2>/dev/null; then
     echo "warning: the storage cannot be listed, so it is not known whether $FILE is left over from an earlier restore" >&2

@@ -36,7 +36,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: backup
-              image: kubectl
+              image: zk-backup
               command: [sh, /etc/zk-backup/job.sh, backup]
               # The job backs up the first of these pods that is serving. The Role below lists the same pods.
               args: [zk-0, zk-1, zk-2, zk-3, zk-4]
