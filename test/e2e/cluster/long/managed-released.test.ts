@@ -57,4 +57,3 @@ it('the production values of 253ca262 keep a Java session through an upgrade and
   expect(await release.epoch()).toBe(epoch + 2n);
   await verifyLedger(namespace);
 });
-
