@@ -54,7 +54,7 @@ case "$*" in
   *'zk-entrypoint status --output=json'*) printf '{\\n"members": []\\n}\\n' ;;
   *'zk-entrypoint status'*) echo Healthy ;;
   *'restore-step report'*) [ ! -e other ] || mv other kubeconfig; printf 'report R\\nid 1\\n' ;;
-  *'restore-step plan'*) cat >input; printf 'plan P\\noutcome Done.\\noffer undo\\npod zk-0\\nstage zk-0\\n' ;;
+  *'restore-step plan'*) cat >input; printf 'plan P\\noutcome Done.\\noffer undo\\noffer delete-quarantine\\npod zk-0\\nstage zk-0\\n' ;;
   *plan-restart*) if grep -q 'deleted|zk-0'; then echo 'step|done|||600|restarted'; else echo 'step|restart|zk-0|0|600|leader'; fi ;;
   *'backup --to -'*) printf archive ;;
   *' exec '*) [ -t 0 ] || cat >/dev/null; echo 'Defaulted container "zookeeper"' >&2
