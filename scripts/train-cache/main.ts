@@ -76,7 +76,7 @@ async function train([first, second, recorder]: readonly [Member, Member, Member
   await recorder.stop();
   await first.runLoad(update);
   await recorder.start({
-    JVMFLAGS: `-XX:AOTCacheOutput=${cache}`,
+    JVMFLAGS: `-XX:AOTCacheOutput=${cache} -XX:+UseCompactObjectHeaders`,
     // Machine code in the cache would fit only the CPU of the machine that builds it.
     JDK_AOT_VM_OPTIONS: '-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching',
   });

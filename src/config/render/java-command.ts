@@ -47,8 +47,7 @@ export function buildJavaCommand(
     args: [
       `-Dzookeeper.log.dir=${settings.logDir}`,
       buildLoggingFlag(input, paths.logging),
-      // Java logs errors if it cannot use the cache, as with JMX or an agent, although it then starts normally.
-      ...(input.aotCache === undefined ? [] : [`-XX:AOTCache=${input.aotCache}`, '-Xlog:aot*=off,cds*=off']),
+      ...buildCacheFlags(input),
       ...buildDefaultJvmFlags(settings),
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
@@ -66,6 +65,17 @@ export function buildJavaCommand(
       getServerConfigPath(input),
     ],
   };
+}
+
+function buildCacheFlags({ aotCache }: PlanInput): string[] {
+  if (aotCache === undefined) return [];
+  return [
+    `-XX:AOTCache=${aotCache}`,
+    // The cache is trained with these headers, which make the znodes smaller (JEP 519).
+    '-XX:+UseCompactObjectHeaders',
+    // Java logs errors if it cannot use the cache, as with JMX or an agent, although it then starts normally.
+    '-Xlog:aot*=off,cds*=off',
+  ];
 }
 
 function buildExtensionFlags(input: PlanInput): string[] {
