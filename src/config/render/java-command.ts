@@ -73,6 +73,10 @@ function buildCacheFlags({ aotCache }: PlanInput): string[] {
     `-XX:AOTCache=${aotCache}`,
     // The cache is trained with these headers, which make the znodes smaller (JEP 519).
     '-XX:+UseCompactObjectHeaders',
+    // With the cache's profiles, the optimizing compiler would start on each method after 2,048 calls, which doubles the
+    // CPU time of clients that reconnect. These flags raise that to 65,536.
+    '-XX:Tier2InvokeNotifyFreqLog=16',
+    '-XX:Tier2BackedgeNotifyFreqLog=19',
     // Java logs errors if it cannot use the cache, as with JMX or an agent, although it then starts normally.
     '-Xlog:aot*=off,cds*=off',
   ];
@@ -126,7 +130,7 @@ const NETTY_LEAK_DETECTION_FLAG = '-Dio.netty.leakDetectionLevel=disabled';
 /**
  * Makes the optimizing compiler wait for three times as many calls as usual. Otherwise, it takes a quarter of the CPU
  * time while the TLS clients reconnect, for code that is idle again a few seconds later. The flags apply to all code, so
- * a longer wait slows down the first tens of thousands of writes.
+ * a longer wait slows down the first tens of thousands of writes. They matter if Java cannot use its cache.
  */
 const LATE_COMPILATION_FLAGS = [
   '-XX:Tier4InvocationThreshold=15000',
