@@ -82,7 +82,11 @@ describe.skipIf(HELM_PATH === '')("the members' password", () => {
 
   it('cannot be dropped while the members use it, but can be taken over', async () => {
     const installed = await render({}, []);
-    for (const values of [{ ...OWN, 'auth.quorum.existingSecret': SECRET, 'auth.quorum.mode': 'accept' }, OWN, JAAS])
+    for (const values of [
+      { ...OWN, 'auth.quorum.existingSecret': SECRET, 'auth.quorum.mode': 'accept' },
+      OWN,
+      JAAS,
+    ])
       await expect(render(values, installed, '--is-upgrade')).rejects.toThrow(`existingSecret: ${SECRET}`);
     await render({ ...OWN, 'auth.quorum.existingSecret': SECRET }, installed, '--is-upgrade');
     await render(OWN, await render({}), '--is-upgrade');
