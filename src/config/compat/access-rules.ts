@@ -2,7 +2,7 @@
 const SETTING_PATTERN =
   /(?:-D([\w.]+)|\b(JMXAUTH|JMXSSL|sessionRequireClientSASLAuth|enforce\.auth\.enabled|quorum\.auth\.\w+RequireSasl|sslQuorum|secureClientPort))=(?!["']?false)/g;
 const ACCESS_RULE_PATTERN =
-  /[aA]uth|AUTH|[sS]asl|SASL|\bssl|Ssl|SSL|secureClientPort|[pP]assword|access\.file|jmxremote\.host|security\.(manager|policy|properties)/;
+  /[aA]uth|AUTH|[sS]asl|SASL|\bssl|Ssl|SSL|secureClientPort|(password|access)\.file|jmxremote\.host|security\.(manager|policy|properties)/;
 
 /** Names the settings that can restrict access, in JVM flags, a script or a zoo.cfg. */
 export function listAccessRules(text: string): string[] {
