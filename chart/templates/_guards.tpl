@@ -155,7 +155,7 @@
 {{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set %[2]snameOverride=%[3]s-helm,%[2]sfullnameOverride=%[4]s" . (include "zk-entrypoint.valuePrefix" $) $.Chart.Name (include "zookeeper.fullname" $)) }}
 {{- end }}
 {{- end }}
-{{- $problems = append $problems (include "zk-entrypoint.describeQuorumSecretChange" .) }}
+{{- $problems = append $problems (include "zk-entrypoint.describeQuorumSecretChange" .) | compact }}
 {{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
 {{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
 {{- else }}
