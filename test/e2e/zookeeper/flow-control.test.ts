@@ -120,7 +120,7 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       const trigger = slow.send(request.create('/signal', '', 1));
       const after = slow.sendMany(20, largeWrite);
       const [top] = await Promise.all([servers.member.run(['top']), sleep(2 * SHORT_SESSION_MS)]);
-      expect(top.stdout.match(/\S+(?=, slowed down)/g)).toEqual([slow.address]);
+      expect(top.stdout.match(/\S+(?=, slowed down)/g), top.stderr).toEqual([slow.address]);
       expect(readWarnings()).toMatch(logged('Slowing down', slow.address));
       speedUp();
       await watch;
