@@ -72,6 +72,8 @@ chmod a+r "$program"/dist/*.compiled
 mkdir -p /usr/share/sbom
 node /tmp/sbom/sbom.ts >/usr/share/sbom/zk-entrypoint.cdx.json
 
+# Agents need java.desktop only for java.beans, and the symbol lists serve only to build Debian packages.
+rm -f /opt/java/lib/lib{awt*,jawt,mlib_image,fontmanager,javajpeg,lcms,jsound,splashscreen}.so /var/lib/dpkg/{info/*.symbols,*-old}
 rm -rf /tmp/* "$home"/conf/* /var/lib/zookeeper/data /var/lib/zookeeper/log /var/log/zookeeper/*
 mkdir -p /var/lib/zookeeper/data /var/lib/zookeeper/log
 # Make the data and configuration directories writable for the container user. bin/ must be writable too, because the
