@@ -36,6 +36,7 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     /\.annotations.*zk-entrypoint\/immutable-values/,
     'only the chart has guards, which compare the next upgrade with it',
   ],
+  [/\.env\[ENSEMBLE_HAS_SERVED\]/, 'only the chart has the controller, which records it'],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],
   [/^Service\/zk\.metadata\.name: zk$/, 'the client Service is named after the release, as in other charts'],
 ];
