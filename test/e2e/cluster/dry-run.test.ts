@@ -56,7 +56,8 @@ it.each(['base', ...list('image/kubernetes/overlays').map((name) => `overlays/${
   },
 );
 
-it.each(list('image/kubernetes/components'))(
+// The directory `backup` has only the PVC of the former component.
+it.each(list('image/kubernetes/components').filter((name) => name !== 'backup'))(
   'the API server accepts every kustomize component in a dry run (case: %s)',
   async (component) => {
     // The `restore` component copies the pod template of the backup job, so it needs the `backup-pvc` component too.
