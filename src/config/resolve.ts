@@ -12,6 +12,7 @@ import { hasSeveralOwnAddresses } from './listen-addresses.ts';
 import type { Machine } from './machine.ts';
 import { listCertificateExpiries, parseJavaVersion, readPodFiles } from './pod-files.ts';
 import { dropRemovedJvmFlags } from './removed-jvm-flags.ts';
+import { buildDefaultJvmFlags } from './render/java-command.ts';
 import { makePlan, type Plan } from './render/plan.ts';
 import type { PlanInput } from './render/plan-input.ts';
 import { buildZooCfgEntries } from './render/zoo-cfg-entries.ts';
@@ -160,7 +161,10 @@ export async function resolveConfig(
     requestsHugePages: shouldRequestHugePages(machine, heapBytes, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
-    aotCache: findAotCache(machine, distribution, { flags, java: jvm.java }),
+    aotCache: findAotCache(machine, distribution, {
+      flags: [...buildDefaultJvmFlags(settings), ...flags],
+      java: jvm.java,
+    }),
   };
   const zooCfgEntries = buildZooCfgEntries(renderInput);
 

@@ -189,6 +189,12 @@ const MIN_JAVA_VERSION_FOR_CACHE = 25;
 /** Matches the flags that Java refuses beside -XX:AOTCache, and those that load a file, which may have one. */
 const CLASS_SHARING_FLAG_PATTERN =
   /^(@|-Xshare:|-XX:[+-]?(AOT|Shared(Archive|ClassList)File|DumpLoadedClassList|ArchiveClassesAtExit|RecordDynamicDumpInfo|AutoCreateSharedArchive|(Flags|VMOptionsFile)=))/;
+/**
+ * Matches the usual flags with which Java ignores the cache. It then does not use the archive of its own classes either,
+ * and starts more slowly than if it had been given no cache.
+ */
+const UNFITTING_FLAG_PATTERN =
+  /^(-javaagent:|-agentlib:jdwp|-Dcom\.sun\.management|--add-(modules|opens|exports|reads)|-XX:\+UseZGC)/;
 
 /**
  * Returns the path of the ahead-of-time cache (scripts/train-cache), which shortens the JVM's startup and warm-up. Java
@@ -200,6 +206,7 @@ export function findAotCache(
   { flags, java = 0 }: { readonly flags: readonly string[]; readonly java: number | undefined },
 ): string | undefined {
   if (distribution?.assumed !== false || java < MIN_JAVA_VERSION_FOR_CACHE) return undefined;
-  if (flags.some((flag) => CLASS_SHARING_FLAG_PATTERN.test(flag))) return undefined;
+  if (flags.some((flag) => CLASS_SHARING_FLAG_PATTERN.test(flag) || UNFITTING_FLAG_PATTERN.test(flag)))
+    return undefined;
   return machine.findFile([`${distribution.home}/lib/zookeeper.aot`]);
 }

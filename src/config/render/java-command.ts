@@ -81,7 +81,7 @@ function buildCacheFlags({ aotCache }: PlanInput): string[] {
     // CPU time of clients that reconnect. These flags raise that to 65,536.
     '-XX:Tier2InvokeNotifyFreqLog=16',
     '-XX:Tier2BackedgeNotifyFreqLog=19',
-    // Java logs errors if it cannot use the cache, as with JMX or an agent, although it then starts normally.
+    // Java logs errors if it cannot use the cache, as with another class path, although it then starts normally.
     '-Xlog:aot*=off,cds*=off',
   ];
 }

@@ -4,7 +4,7 @@ import { startPod, waitForServingPod } from './pod.ts';
 
 describe.skipIf(!canRunContainers).each([
   { name: 'fitting', flag: '-XX:+UseSerialGC', source: 'shared objects file' },
-  { name: 'unfitting', flag: '-XX:+UseZGC', source: 'zk-entrypoint.jar' },
+  { name: 'unfitting', flag: '-XX:-UseCompactObjectHeaders', source: 'zk-entrypoint.jar' },
   { name: 'conflicting', flag: '-Xshare:off', source: 'zk-entrypoint.jar' },
 ])('the ahead-of-time cache with a $name flag', ({ name, flag, source }) => {
   const network = useContainerNetwork(`aot-${name}`);

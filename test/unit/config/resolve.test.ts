@@ -124,6 +124,8 @@ it.each([
   ['JVMFLAGS=-XX:+UseSerialGC', 25, true],
   ['', 21, false],
   ['JVMFLAGS=-Xshare:off', 25, false],
+  ['JMXPORT=9999', 25, false],
+  ['JVMFLAGS=-javaagent:/exporter.jar', 25, false],
   ['SERVER_JVMFLAGS=-XX:SharedArchiveFile=/own.jsa', 25, false],
   ['JAVA_TOOL_OPTIONS=-Xshare:auto', 25, false],
   ['JVMFLAGS=-XX:AOTCacheOutput=/own.aot', 25, false],
