@@ -78,9 +78,9 @@ function buildCacheFlags({ aotCache }: PlanInput): string[] {
     '-XX:ArchiveRelocationMode=0',
     '-XX:-UnlockDiagnosticVMOptions',
     // With the cache's profiles, the optimizing compiler would start on each method after 2,048 calls, which doubles the
-    // CPU time of clients that reconnect. These flags raise that to 65,536.
-    '-XX:Tier2InvokeNotifyFreqLog=16',
-    '-XX:Tier2BackedgeNotifyFreqLog=19',
+    // CPU time of clients that reconnect. These flags raise that to 32,768. A longer wait costs throughput.
+    '-XX:Tier2InvokeNotifyFreqLog=15',
+    '-XX:Tier2BackedgeNotifyFreqLog=18',
     // Java logs errors if it cannot use the cache, as with another class path, although it then starts normally.
     '-Xlog:aot*=off,cds*=off',
   ];
