@@ -284,8 +284,6 @@ describe('a leader with wrong data', () => {
     expect(ensemble.members.map(isMarked)).toEqual([false, false, false]);
   });
 
-  if (!isLongTestRun) return;
-
   it.runIf(hasExtension)(
     'does not win again against a right copy that has the same transactions',
     async () => {
@@ -296,6 +294,9 @@ describe('a leader with wrong data', () => {
       const right = ensemble.members.find((member) => member !== leader && member !== odd) as LocalMember;
       await cutPower(leader);
       await expect.poll(() => ensemble.leader().catch(() => undefined)).toBeDefined();
+      await waitForServingMembers(right);
+      // A leader checks each write against its own data, in which the odd member lacks this znode.
+      await expect(write(right, '/n39', 'twice')).rejects.toThrow(/exists/i);
       expect(await ensemble.leader()).toBe(right);
 
       // With a transaction that the right copy lacks, it must win.
@@ -309,6 +310,8 @@ describe('a leader with wrong data', () => {
       expect([await ensemble.leader(), await read(leader, '/newer')]).toEqual([odd, 'kept']);
     },
   );
+
+  if (!isLongTestRun) return;
 
   it.runIf(hasExtension)(
     'gives way if its followers refuse its snapshot, so that it never serves',
