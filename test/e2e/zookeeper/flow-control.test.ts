@@ -214,6 +214,21 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
       expect((await client.send(readMany(5))).bytes).toBeGreaterThan(5_000_000);
     }));
 
+  it('sizes a multi-read after the write that precedes it in a pipeline', () =>
+    besidePoliteClient(async () => {
+      const client = await open();
+      await client.send(request.setData('/written', ''));
+      const readWritten = (count: number) => ({
+        ...request.multi(Array(count).fill(request.getData('/written'))),
+        type: 22,
+      });
+      const replies = await Promise.all(
+        [largeWrite, readWritten(150), readWritten(5)].map((each) => client.send(each)),
+      );
+      expect(replies.map(({ error }) => error)).toEqual([0, -8, 0]);
+      expect(replies[2]?.bytes).toBeGreaterThan(2_000_000);
+    }));
+
   it('ends the session of a client that leaves without waiting for its replies', async () => {
     const other = await open();
     // The server may notice the end of the input first, or that it cannot send a reply.

@@ -71,6 +71,13 @@ final class Ledger {
         return true;
     }
 
+    /** Returns true, and resumes the connection later, if a write is in progress. */
+    synchronized boolean waitsForWrites() {
+        boolean hasWrites = inProgress.size() > reads;
+        resumesOnReply |= hasWrites;
+        return hasWrites;
+    }
+
     /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
     private boolean hasTooManyReads() {
         return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();

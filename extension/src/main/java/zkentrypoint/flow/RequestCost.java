@@ -77,6 +77,11 @@ final class RequestCost {
         };
     }
 
+    /** A multiRead can name one znode many times, so an earlier write could make its reply many times larger. */
+    static boolean dependsOnEarlierWrites(ByteBuffer request) {
+        return request.limit() >= BODY_OFFSET && request.getInt(TYPE_OFFSET) == OpCode.multiRead;
+    }
+
     private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
         // A member whose heap is full still serves every znode that it has accepted.
         long maxLength = Math.max(BinaryInputArchive.maxBuffer, HeapShare.getRoomBytes() / (REPLY_COPIES + 1));
