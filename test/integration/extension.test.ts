@@ -1,27 +1,32 @@
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { expect, it, type TestContext } from 'vitest';
 
-const root = join(import.meta.dirname, '../../..');
-const hasMaven = spawnSync('mvn', ['--version']).status === 0;
+const root = join(import.meta.dirname, '../..');
+/** Matches the errors of a Maven that has no registry, is too old, or lacks Java 25. */
+const UNUSABLE_PATTERN =
+  /Could not transfer|could not be resolved|requires Maven version|No compiler is provided|release version 25 not supported|more recent version of the Java|JAVA_HOME environment variable/;
 
-async function runMaven(goal: string): Promise<string> {
+async function runMaven(goal: string, { skip }: TestContext): Promise<string> {
   const flags = ['--batch-mode', '--no-transfer-progress', `-Dmaven.repo.local=${root}/.cache/maven`];
-  const { all } = await execa('mvn', [...flags, goal], {
+  const { all, code, failed } = await execa('mvn', [...flags, goal], {
     cwd: `${root}/extension`,
     all: true,
     reject: false,
   });
+  skip(
+    code === 'ENOENT' || (failed && UNUSABLE_PATTERN.test(all)),
+    'this needs Maven, its registry and JDK 25',
+  );
   return all;
 }
 
-it.runIf(hasMaven)('the Java extension is formatted', async () => {
-  expect(await runMaven('spotless:check')).toContain('BUILD SUCCESS');
+it('the Java extension is formatted', async (context) => {
+  expect(await runMaven('spotless:check', context)).toContain('BUILD SUCCESS');
 });
 
-it.runIf(hasMaven)('the unit tests of the Java extension pass', async () => {
-  expect(await runMaven('test')).toMatch(
+it('the unit tests of the Java extension pass', async (context) => {
+  expect(await runMaven('test', context)).toMatch(
     /Tests run: [1-9]\d*, Failures: 0, Errors: 0, Skipped: 0\n[\s\S]*BUILD SUCCESS/,
   );
 });

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
@@ -29,15 +30,15 @@ final class LogBacklog {
 
     static final int POLL_INTERVAL_MS = 5;
 
-    private final BoundedDatabase database;
+    private final LongSupplier flushedZxid;
     private final Queue<SizedTransaction> entries = new ArrayDeque<>();
     private volatile long totalBytes;
     private volatile long lastZxid;
 
-    LogBacklog(BoundedDatabase database) {
-        this.database = database;
+    LogBacklog(LongSupplier flushedZxid) {
+        this.flushedZxid = flushedZxid;
         // The total is updated only by the next transaction, which may never come.
-        HeapShare.LOG_BACKLOG.track(() -> database.getFlushedZxid() < lastZxid ? totalBytes : 0);
+        HeapShare.LOG_BACKLOG.track(() -> flushedZxid.getAsLong() < lastZxid ? totalBytes : 0);
     }
 
     /** Stops reading from the leader while the log is behind. Only the thread of the learner may call this. */
@@ -53,8 +54,8 @@ final class LogBacklog {
     }
 
     boolean isFull() {
-        long flushedZxid = database.getFlushedZxid();
-        while (!entries.isEmpty() && entries.element().zxid() <= flushedZxid) {
+        long flushed = flushedZxid.getAsLong();
+        while (!entries.isEmpty() && entries.element().zxid() <= flushed) {
             totalBytes -= entries.remove().bytes();
         }
         return totalBytes > HeapShare.LOG_BACKLOG.getLimitBytes();
@@ -74,7 +75,7 @@ final class LogBacklog {
             super(null);
             this.input = input;
             this.peer = peer;
-            backlog = new LogBacklog((BoundedDatabase) peer.getActiveServer().getZKDatabase());
+            backlog = new LogBacklog(((BoundedDatabase) peer.getActiveServer().getZKDatabase())::getFlushedZxid);
         }
 
         /** A learner that does not read would not notice that it has lost its leader, so the wait ends after syncLimit. */

@@ -32,7 +32,7 @@ final class ProposalPacer {
     ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
         this.leader = leader;
         this.peer = peer;
-        log = new LogBacklog(leader.server.database);
+        log = new LogBacklog(leader.server.database::getFlushedZxid);
     }
 
     /**
