@@ -296,7 +296,7 @@ describe('a leader with wrong data', () => {
       await expect.poll(() => ensemble.leader().catch(() => undefined)).toBeDefined();
       await waitForServingMembers(right);
       // A leader checks each write against its own data, in which the odd member lacks this znode.
-      await expect(write(right, '/n39', 'twice')).rejects.toThrow(/exists/i);
+      await expect(write(right, '/n39', 'twice')).rejects.toThrow('already has that znode');
       expect(await ensemble.leader()).toBe(right);
 
       // With a transaction that the right copy lacks, it must win.
