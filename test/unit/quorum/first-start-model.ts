@@ -2,6 +2,7 @@
  * Simulates the first start of an ensemble outside Kubernetes, where any port of a host may be closed. The members run
  * the real vote gate. A member can be asked on its health port, or on its client port until its JVM starts.
  */
+import { fail } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 import { FindingStore } from '../../../src/findings/store.ts';
@@ -232,14 +233,14 @@ class Model {
       this.#start(host);
     }
     if (this.#settle()) return;
-    if (this.#mustFormUnaided) throw new Error(`the ensemble hangs: ${this.#describeWaits()}`);
+    if (this.#mustFormUnaided) fail(`the ensemble hangs: ${this.#describeWaits()}`);
     // The loss of a volume that has served is not a first start any more.
     if (this.#epoch > 0 && this.#hosts.some(({ volume }) => volume.record === undefined)) return;
     for (const host of this.#hosts) {
       this.#followAdvice(host);
       if (this.#settle()) return;
     }
-    throw new Error(`the advice does not work: ${this.#describeWaits()}`);
+    fail(`the advice does not work: ${this.#describeWaits()}`);
   }
 
   #followAdvice(host: Host): void {
@@ -251,7 +252,7 @@ class Model {
         this.#settle();
       }
     if (this.#epoch === 0 && remedy.includes('--allow-empty-majority'))
-      throw new Error(`a new ensemble is offered the override: ${remedy}`);
+      fail(`a new ensemble is offered the override: ${remedy}`);
     if (this.#epoch > 0 && /open (its health )?port/.test(remedy))
       for (const { isOpen } of this.#hosts) isOpen.health = true;
     this.#settle();
@@ -343,7 +344,7 @@ class Model {
       (a, b) => b.volume.epoch - a.volume.epoch || b.volume.writes - a.volume.writes,
     )[0] as Host;
     if (leader.volume.writes < this.#acknowledged)
-      throw new Error(`member ${leader.id} leads without an acknowledged write`);
+      fail(`member ${leader.id} leads without an acknowledged write`);
     return leader;
   }
 
