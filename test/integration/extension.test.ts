@@ -5,7 +5,7 @@ import { expect, it, type TestContext } from 'vitest';
 const root = join(import.meta.dirname, '../..');
 /** Matches the errors of a Maven that has no registry, is too old, or lacks Java 25. */
 const UNUSABLE_PATTERN =
-  /Could not transfer|could not be resolved|requires Maven version|No compiler is provided|release version 25 not supported|more recent version of the Java|JAVA_HOME environment variable/;
+  /^\[ERROR\].*(Could not transfer|could not be resolved|requires Maven version|No compiler is provided|release version 25 not supported|more recent version of the Java)|JAVA_HOME environment variable/m;
 
 async function runMaven(goal: string, { skip }: TestContext): Promise<string> {
   const flags = ['--batch-mode', '--no-transfer-progress', `-Dmaven.repo.local=${root}/.cache/maven`];
