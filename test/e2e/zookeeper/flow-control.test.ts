@@ -141,12 +141,20 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
         void stalled.sendMany(200, listing);
         await sleep(500);
       }
-      const { pingsBefore } = await waiting.send(request.exists('/'));
+      const disconnect = /it has read no reply for \d+ s, and others need the memory/;
       // A read can still find room while the crowd's replies are being written to its sockets.
-      while (!/it has read no reply for \d+ s, and others need the memory/.test(readWarnings()))
-        expect((await waiting.send(readMany(10))).error).toBe(0);
-      // Its pings were stuck behind the read, and kazoo would leave after two thirds of its session timeout.
-      expect((await waiting.send(request.exists('/'))).pingsBefore).toBeGreaterThan(pingsBefore);
+      const countPingsDuringWait = async (): Promise<number> => {
+        const { pingsBefore } = await waiting.send(request.exists('/'));
+        const reply = await waiting.send(readMany(10));
+        expect(reply.error).toBe(0);
+        return disconnect.test(readWarnings()) ? reply.pingsBefore - pingsBefore : countPingsDuringWait();
+      };
+      const [pings] = await Promise.all([
+        countPingsDuringWait(),
+        expect.poll(readWarnings).toMatch(disconnect),
+      ]);
+      // Its own pings are stuck behind the read, and kazoo would leave after two thirds of its session timeout.
+      expect(pings).toBeGreaterThan(0);
     });
     for (const stalled of crowd) stalled.close();
   });
