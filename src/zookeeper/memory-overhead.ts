@@ -1,9 +1,11 @@
 import { MIB } from '../util/units.ts';
 
-// The memory overheads below were measured with ZooKeeper 3.9.6 and Java 17. A member ran with memory limits of 256
-// MiB to 4 GiB and with 10 to 500 MB of data. Twenty client sessions read and wrote for ten minutes. Meanwhile, the
-// cgroup's `memory.stat` and the JVM's native memory tracking were sampled. Repeat the measurement if a new version
-// of ZooKeeper or Java needs more memory.
+// The overheads below leave a margin over what a leader took with ZooKeeper 3.9.7 and Java 25, in 100 s of writes at full
+// speed. Outside the heap, its JVM and its supervisor had at most this much anonymous memory:
+// - 120 MiB with a heap of 128 MiB;
+// - 154 MiB with a heap of 512 MiB and 3,000 TLS connections;
+// - 127 MiB with a heap of 3 GiB and a million znodes.
+// Repeat the measurement for a new version of ZooKeeper or Java.
 
 /** The non-heap memory of the JVM under load, plus the memory of the supervisor. */
 const BASE_OVERHEAD_BYTES = 130 * MIB;
