@@ -83,22 +83,25 @@ it.runIf(takesSnapshotAtStart())(
   },
 );
 
-it('other users cannot read snapshots, transaction logs or the archives of the job, but the group can', async () => {
-  const umask = process.umask(0o022);
-  onTestFinished(() => void process.umask(umask));
-  const ensemble = await startMembers({ size: 1, launch });
-  onTestFinished(() => ensemble.close());
-  const [member] = ensemble.members;
-  await write(member, '/private', '');
-  const job = createBackupJob(ensemble, launch);
-  expect(await job.backUp(1)).toMatchObject({ exitCode: 0 });
-  const paths = [
-    listMemberLogs(member)[0],
-    join(job.archiveDir, archiveName(1)),
-    ...listMemberSnapshots(member),
-  ];
-  expect(paths.map((path) => statSync(path as string).mode & 0o777)).toEqual(paths.map(() => 0o640));
-});
+it.runIf(takesSnapshotAtStart())(
+  'other users cannot read snapshots, transaction logs or the archives of the job, but the group can',
+  async () => {
+    const umask = process.umask(0o022);
+    onTestFinished(() => void process.umask(umask));
+    const ensemble = await startMembers({ size: 1, launch });
+    onTestFinished(() => ensemble.close());
+    const [member] = ensemble.members;
+    await write(member, '/private', '');
+    const job = createBackupJob(ensemble, launch);
+    expect(await job.backUp(1)).toMatchObject({ exitCode: 0 });
+    const paths = [
+      listMemberLogs(member)[0],
+      join(job.archiveDir, archiveName(1)),
+      ...listMemberSnapshots(member),
+    ];
+    expect(paths.map((path) => statSync(path as string).mode & 0o777)).toEqual(paths.map(() => 0o640));
+  },
+);
 
 it('the job refuses volumes that were rolled back, although a new epoch has raised the zxid', async () => {
   const ensemble = await startMembers({ size: 3, launch });

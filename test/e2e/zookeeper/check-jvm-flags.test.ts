@@ -3,12 +3,14 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Plan } from '../../../src/config/render/plan.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { write } from '../../support/local-ensemble/member-actions.ts';
 import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
 import {
   createEntrypointLaunch,
   getTestJavaHome,
+  getTestZooKeeperVersion,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 import {
@@ -130,36 +132,41 @@ describe('check, check --manifest, render and start', () => {
       });
   });
 
-  it('name mounted files that have no effect, and the guide’s logging configuration works', async () => {
-    const member = await createMember();
-    const directory = join(member.directory, 'mounted');
-    const guide = readFileSync(join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
-    const { files: rendered } = JSON.parse((await member.run(['render', '--output', 'json'])).stdout) as Plan;
-    const logback = rendered
-      .find(({ path }) => path.endsWith('logback.xml'))
-      ?.content.toString()
-      .replace('</configuration>', (end) => `${/```xml\n(.*?)```/s.exec(guide)?.[1]}${end}`);
-    const files = {
-      [`${directory}/zookeeper-env.sh`]: 'JVMFLAGS=-Xmx1g',
-      [`${directory}/logback.xml`]: logback ?? '',
-    };
-    mkdirSync(directory);
-    for (const [path, text] of Object.entries(files)) writeFileSync(path, text);
-    const logDir = join(member.directory, 'logs');
-    const env = { ZOOCFGDIR: directory, ZK_LOG_DIR: logDir };
-    const { local, manifest } = await predict(member, env, files);
-    member.start({ env: { ...env, JVMFLAGS: `-Dlogback.configurationFile=${directory}/logback.xml` } });
-    await waitForServingMembers(member);
-    // Only in the manifest is the file on a mount.
-    expect(manifest.output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
-    for (const { output } of [...local, manifest, { output: member.readLog() }])
-      expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*JVMFLAGS/);
-    expect(member.readLog()).not.toMatch(/ZK-DIALECT-011 .*logback.xml/);
-    await write(member, '/logged', '');
-    const log = readFileSync(join(logDir, 'zookeeper.log'), 'utf8');
-    expect(log).toMatch(/DEBUG .*FinalRequestProcessor/);
-    expect(member.readLog()).toContain('Server environment');
-  });
+  it.runIf(hasFeature(getTestZooKeeperVersion(), 'shipsLogback'))(
+    'name mounted files that have no effect, and the guide’s logging configuration works',
+    async () => {
+      const member = await createMember();
+      const directory = join(member.directory, 'mounted');
+      const guide = readFileSync(join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
+      const { files: rendered } = JSON.parse(
+        (await member.run(['render', '--output', 'json'])).stdout,
+      ) as Plan;
+      const logback = rendered
+        .find(({ path }) => path.endsWith('logback.xml'))
+        ?.content.toString()
+        .replace('</configuration>', (end) => `${/```xml\n(.*?)```/s.exec(guide)?.[1]}${end}`);
+      const files = {
+        [`${directory}/zookeeper-env.sh`]: 'JVMFLAGS=-Xmx1g',
+        [`${directory}/logback.xml`]: logback ?? '',
+      };
+      mkdirSync(directory);
+      for (const [path, text] of Object.entries(files)) writeFileSync(path, text);
+      const logDir = join(member.directory, 'logs');
+      const env = { ZOOCFGDIR: directory, ZK_LOG_DIR: logDir };
+      const { local, manifest } = await predict(member, env, files);
+      member.start({ env: { ...env, JVMFLAGS: `-Dlogback.configurationFile=${directory}/logback.xml` } });
+      await waitForServingMembers(member);
+      // Only in the manifest is the file on a mount.
+      expect(manifest.output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
+      for (const { output } of [...local, manifest, { output: member.readLog() }])
+        expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*JVMFLAGS/);
+      expect(member.readLog()).not.toMatch(/ZK-DIALECT-011 .*logback.xml/);
+      await write(member, '/logged', '');
+      const log = readFileSync(join(logDir, 'zookeeper.log'), 'utf8');
+      expect(log).toMatch(/DEBUG .*FinalRequestProcessor/);
+      expect(member.readLog()).toContain('Server environment');
+    },
+  );
 });
 
 it('JMX asks for the password that KAFKA_JMX_OPTS configures', async () => {
