@@ -1,7 +1,7 @@
 {{- /* Fails on problems that the JSON schema cannot express: values that conflict, have no effect or would lose data. */}}
 {{- define "zk-entrypoint.validateValues" -}}
 {{- $values := .Values }}
-{{- $problems := include "zk-entrypoint.applyBitnamiValues" . | trim | splitList "\n" | compact }}
+{{- $problems := include "zk-entrypoint.prepareValues" . | trim | splitList "\n" | compact }}
 {{- $backup := $values.backup }}
 {{- if not $values.enabled }}
 {{- $problems = append $problems "enabled is false, which has an effect only in a parent chart with `condition: zookeeper.enabled`" }}

@@ -1,7 +1,16 @@
-{{- /* Handles the Bitnami values in files/other-names.yaml. It copies renamed values into .Values, and prints one error line
-       for each unsupported value. It also applies the defaults, so every template must include it first. */}}
-{{- define "zk-entrypoint.applyBitnamiValues" -}}
+{{- /* Applies the defaults and the Bitnami values to .Values, so every template must include it first. It prints one error line
+       for each unsupported value. The work takes longer than any template, so the result is kept in the chart's context. */}}
+{{- define "zk-entrypoint.prepareValues" -}}
+{{- if not (hasKey . "unsupportedValues") }}
 {{- include "zk-entrypoint.applyDefaults" . }}
+{{- $_ := set . "unsupportedValues" (include "zk-entrypoint.applyBitnamiValues" .) }}
+{{- end }}
+{{- .unsupportedValues }}
+{{- end }}
+
+{{- /* Handles the Bitnami values in files/other-names.yaml. It copies renamed values into .Values, and prints one error line
+       for each unsupported value. */}}
+{{- define "zk-entrypoint.applyBitnamiValues" -}}
 {{- range $row := .Files.Get "files/other-names.yaml" | fromYamlArray }}
 {{- $path := ternary (printf "%s.%s" .path (.key | default "")) .path (hasKey . "key") }}
 {{- $found := include "zk-entrypoint.valueAt" (dict "in" $.Values "path" $path) | fromJson }}

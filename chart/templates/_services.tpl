@@ -54,13 +54,13 @@
 {{- /* The connection string for clients in the cluster. It has the TLS port if the plaintext port is closed. A parent chart calls
        `include "zookeeper.connectionString" .Subcharts.zookeeper`. */}}
 {{- define "zookeeper.connectionString" -}}
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- include "zk-entrypoint.clientAddresses" (dict "root" . "port" (ternary "tls" "client" .Values.service.disableBaseClientPort)) }}
 {{- end }}
 
 {{- /* The same with the TLS port. */}}
 {{- define "zookeeper.tlsConnectionString" -}}
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- include "zk-entrypoint.clientAddresses" (dict "root" . "port" "tls") }}
 {{- end }}
 

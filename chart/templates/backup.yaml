@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $backup := .Values.backup | default dict }}
 {{- $restoreFrom := (.Values.restore).from | default "" }}
 {{- $name := include "zk-entrypoint.backupName" . }}

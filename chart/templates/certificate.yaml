@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $values := .Values.tls.certManager }}
 {{- if $values.enabled }}
 {{- $name := include "zookeeper.fullname" . }}

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . -}}
+{{- $_ := include "zk-entrypoint.prepareValues" . -}}
 # The members read only the server list and the restore settings from here, and have the rest in their pod template. The rest
 # is for `helm test`, and for the pods of earlier chart versions, which still read it during an upgrade.
 apiVersion: v1

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if .Values.pdb.create }}
 {{- range $component, $replicas := dict "zookeeper" .Values.replicaCount "observer" .Values.observers.replicaCount }}
 {{- if $replicas }}

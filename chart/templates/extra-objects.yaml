@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- range .Values.extraDeploy }}
 ---
 {{ include "zk-entrypoint.renderValue" (dict "root" $ "value" .) }}

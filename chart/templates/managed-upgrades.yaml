@@ -1,5 +1,5 @@
 {{- /* The hooks of managedUpgrades, which only check and wait. The controller is in _controller.tpl. */}}
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $values := .Values }}
 {{- if $values.managedUpgrades.enabled }}
 {{- $set := include "zookeeper.fullname" . }}

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "zk-entrypoint.releaseLabels" . }}
 {{- $namespaceOnly := include "zk-entrypoint.namespaceOnlyPorts" . | splitList " " | compact }}

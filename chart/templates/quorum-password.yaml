@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if include "zk-entrypoint.createsQuorumSecret" . }}
 {{- $annotations := merge (dict "helm.sh/hook" "pre-install,pre-upgrade") (include "zk-entrypoint.keepAnnotations" . | fromYaml) }}
 # As a hook, this Secret is not part of the release, so no upgrade, rollback or uninstallation changes it.

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if include "zk-entrypoint.createsServiceAccount" . }}
 apiVersion: v1
 kind: ServiceAccount

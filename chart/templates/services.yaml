@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $selector := include "zk-entrypoint.releaseLabels" . }}
 # Publishes each pod's DNS name before the pod is ready, because members must find each other to become ready.
 apiVersion: v1

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $values := .Values }}
 {{- if include "zk-entrypoint.checksUpgrades" . }}
 {{- $name := include "zookeeper.fullname" . }}

@@ -1,4 +1,4 @@
-{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if include "zk-entrypoint.hasTest" . }}
 {{- $labels := include "zk-entrypoint.sanityLabels" . | fromYaml }}
 {{- $pod := include "zk-entrypoint.jobPod" (dict "root" . "labels" $labels "overrides" .Values.upgradeCheck "spec" (include "zk-entrypoint.sanityPodSpec" .)) | fromYaml }}
