@@ -1,5 +1,5 @@
-# Runs the full test suite with real processes, ZooKeeper servers and containers. The nightly run and a release add
-# the long tests, and cover every supported ZooKeeper version.
+# Runs the tests with real processes, ZooKeeper servers and containers, as .ci/run selects them. The nightly run and a
+# release add the other tests, and cover every supported ZooKeeper version.
 name: test
 on:
   pull_request:

@@ -1,9 +1,10 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
 const root = join(import.meta.dirname, '../../..');
+const CI_FILES = 'test/e2e/ci-files.txt';
 
 /**
  * Returns a shell script that replaces vitest. The script writes a JSON report that contains one test with the given
@@ -59,6 +60,11 @@ async function runInCheckout(command: string, programs: Record<string, string | 
     cpSync(join(root, path), join(cwd, path));
   mkdirSync(join(cwd, 'src'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  mkdirSync(join(cwd, 'test/e2e'), { recursive: true });
+  writeFileSync(
+    join(cwd, CI_FILES),
+    '# A comment\ntest/e2e/zookeeper/restore.test.ts\ntest/e2e/cluster/helm.test.ts\n',
+  );
   for (const [path, script] of Object.entries({ ...PASSING_STUBS, ...programs }))
     if (script !== null) writeShellScript(join(cwd, path), script);
   writeShellScript(join(cwd, 'path/node'), `exec ${process.execPath} "$@"`);
@@ -98,7 +104,7 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it('--remaining leaves some files with real servers to the nightly run, but not those about the data', async () => {
+  it('--remaining runs only the listed files with real servers', async () => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const { output } = await runInCheckout('scripts/test --remaining', {
       'node_modules/.bin/vitest': vitest,
@@ -107,14 +113,13 @@ describe('scripts/test', () => {
   });
 
   it.each([
-    ['--cluster', { CI: 'true' }, false],
-    ['--cluster --long', { CI: 'true' }, true],
-    ['--cluster readme', { CI: 'true' }, true],
-    ['--cluster', {}, true],
-  ])('%s with %o runs the nightly cluster tests: %s', async (flags, env, isIncluded) => {
+    ['scripts/test --cluster', ['helm', 'readme']],
+    ['scripts/test --cluster readme', ['readme']],
+    ['.ci/run', ['helm']],
+  ])('%s runs the cluster tests %j', async (command, names) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
-    const run = await runInCheckout(`scripts/test ${flags}`, { 'node_modules/.bin/vitest': vitest }, env);
-    expect([run.passed, run.output.includes('cluster/readme.test.ts')]).toEqual([true, isIncluded]);
+    const run = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest }, { CI: 'true' });
+    expect([run.passed, run.output.match(/(?<=cluster\/)\w+(?=\.test)/g)?.toSorted()]).toEqual([true, names]);
   });
 
   it('the script succeeds when every step and every test passes', async () => {
@@ -186,6 +191,12 @@ describe('scripts/test', () => {
 });
 
 describe('.ci/run', () => {
+  it('every listed file exists, because vitest ignores a name that matches nothing', () => {
+    const files = readFileSync(join(root, CI_FILES), 'utf8').match(/^[^#\n].*/gm) ?? [];
+    expect(files).not.toEqual([]);
+    expect(files.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+  });
+
   it('the CI script sets CI=true, and fails if any of its test runs fails', async () => {
     const run = await runInCheckout('.ci/run', {
       'scripts/test': `[ "$CI$1" != true--remaining ] || { echo "6 passed, 1 failed, 0 skipped"; exit 1; }
