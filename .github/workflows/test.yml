@@ -60,6 +60,7 @@ jobs:
       matrix:
         run:
           - test:versions
+          - test:container
           - test:long
           - torture -- --faults 300
           - torture -- --elastic --faults 200

@@ -5,6 +5,11 @@ import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../.
 
 const root = join(import.meta.dirname, '../../..');
 const CI_FILES = 'test/e2e/ci-files.txt';
+const LISTED_FILES = [
+  'test/e2e/zookeeper/restore.test.ts',
+  'test/e2e/container/member.test.ts',
+  'test/e2e/cluster/helm.test.ts',
+];
 
 /**
  * Returns a shell script that replaces vitest. The script writes a JSON report that contains one test with the given
@@ -33,7 +38,7 @@ const PASSING_STUBS = {
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
   'test/e2e/cluster/helm.test.ts': '',
-  'test/e2e/cluster/readme.test.ts': '',
+  'test/e2e/cluster/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
   'test/e2e/zookeeper/web-page.test.ts': '',
   'test/e2e/zookeeper/restore.test.ts': '',
   'path/npm': '',
@@ -61,10 +66,7 @@ async function runInCheckout(command: string, programs: Record<string, string | 
   mkdirSync(join(cwd, 'src'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(cwd, 'test/e2e'), { recursive: true });
-  writeFileSync(
-    join(cwd, CI_FILES),
-    '# A comment\ntest/e2e/zookeeper/restore.test.ts\ntest/e2e/cluster/helm.test.ts\n',
-  );
+  writeFileSync(join(cwd, CI_FILES), ['# A comment', ...LISTED_FILES, ''].join('\n'));
   for (const [path, script] of Object.entries({ ...PASSING_STUBS, ...programs }))
     if (script !== null) writeShellScript(join(cwd, path), script);
   writeShellScript(join(cwd, 'path/node'), `exec ${process.execPath} "$@"`);
@@ -104,22 +106,27 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it('--remaining runs only the listed files with real servers', async () => {
+  it('--remaining runs only the listed files with real servers and containers', async () => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const { output } = await runInCheckout('scripts/test --remaining', {
       'node_modules/.bin/vitest': vitest,
     });
-    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual(['test/e2e/zookeeper/restore.test.ts']);
+    expect(output.match(/test\/e2e\/(zookeeper|container)\S*/g)).toEqual(LISTED_FILES.slice(0, 2));
   });
 
   it.each([
-    ['scripts/test --cluster', ['helm', 'readme']],
-    ['scripts/test --cluster readme', ['readme']],
+    ['scripts/test --cluster', ['helm', 'upgrade']],
+    ['scripts/test --cluster upgrade', ['upgrade']],
     ['.ci/run', ['helm']],
   ])('%s runs the cluster tests %j', async (command, names) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const run = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest }, { CI: 'true' });
     expect([run.passed, run.output.match(/(?<=cluster\/)\w+(?=\.test)/g)?.toSorted()]).toEqual([true, names]);
+  });
+
+  it('--cluster builds no image of the previous release for tests that do not use it', async () => {
+    const run = await runInCheckout('scripts/test --cluster helm', { 'scripts/earlier-image': 'exit 65' });
+    expect(run.passed).toBe(true);
   });
 
   it('the script succeeds when every step and every test passes', async () => {
