@@ -1,9 +1,10 @@
+/** Runs alone, because the probes of the tutorial time out after 5 s, and would restart pods on an overloaded machine. */
 import { expect, it } from 'vitest';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { eventually } from '../../support/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../support/cluster-ensemble/namespace.ts';
-import { isLongTestRun } from '../../support/long.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
+import { isLongTestRun } from '../../../support/long.ts';
 
 /**
  * The manifest of the Kubernetes tutorial "Running ZooKeeper, A Distributed System Coordinator", whose steps this file
