@@ -90,7 +90,7 @@ public final class Flow {
                 abort();
                 return false;
             }
-            if (RequestCost.dependsOnEarlierWrites(next) && ledger.waitsForWrites()) return true;
+            if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(next.limit())) return true;
             if (nextCost == null) nextCost = RequestCost.of(next, transport);
             if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
             submitNext();

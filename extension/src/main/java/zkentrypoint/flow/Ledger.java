@@ -22,6 +22,8 @@ final class Ledger {
     private static final long GROWN_ZNODE_BYTES = 1 << 20;
 
     private static final int MIN_READS = 16;
+    /** An operation of a multi-read: its header, the path "/" and a flag. */
+    private static final int MIN_OPERATION_BYTES = 15;
 
     final Budget.Account upload;
     final Budget.Account replies;
@@ -71,11 +73,15 @@ final class Ledger {
         return true;
     }
 
-    /** Returns true, and resumes the connection later, if a write is in progress. */
-    synchronized boolean waitsForWrites() {
-        boolean hasWrites = inProgress.size() > reads;
-        resumesOnReply |= hasWrites;
-        return hasWrites;
+    /**
+     * A multi-read can name one znode many times. Returns true, and resumes the connection later, if the writes in
+     * progress could add more to its reply than any read may grow.
+     */
+    synchronized boolean waitsForWrites(int multiReadLength) {
+        long growthBytes = multiReadLength / MIN_OPERATION_BYTES * (writes.getBytes() / RequestCost.WRITE_COPIES);
+        boolean mustWait = inProgress.size() > reads && growthBytes > GROWN_ZNODE_BYTES;
+        resumesOnReply |= mustWait;
+        return mustWait;
     }
 
     /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */

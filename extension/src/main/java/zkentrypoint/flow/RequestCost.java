@@ -23,7 +23,7 @@ import zkentrypoint.heap.TransactionLimit;
 /** An estimate of the heap that a request and its reply will take. It is immutable. */
 final class RequestCost {
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
-    private static final int WRITE_COPIES = 8;
+    static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
     private static final int REPLY_COPIES = 3;
 
@@ -77,8 +77,7 @@ final class RequestCost {
         };
     }
 
-    /** A multiRead can name one znode many times, so an earlier write could make its reply many times larger. */
-    static boolean dependsOnEarlierWrites(ByteBuffer request) {
+    static boolean isMultiRead(ByteBuffer request) {
         return request.limit() >= BODY_OFFSET && request.getInt(TYPE_OFFSET) == OpCode.multiRead;
     }
 

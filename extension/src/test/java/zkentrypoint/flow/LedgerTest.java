@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,24 @@ class LedgerTest {
         int count = 0;
         while (count < 1_000 && ledger.admit(count, 0, 0)) count++;
         assertEquals(40, count);
+    }
+
+    @Test
+    void aMultiReadDoesNotWaitForSmallWrites() {
+        Ledger ledger = open(() -> {});
+        for (int xid = 1; xid <= 100; xid++) assertTrue(ledger.admit(xid, 0, 2_000));
+        assertFalse(ledger.waitsForWrites(300));
+    }
+
+    @Test
+    void aMultiReadWaitsForAWriteThatCouldMultiplyItsReply() {
+        AtomicBoolean isResumed = new AtomicBoolean();
+        Ledger ledger = open(() -> isResumed.set(true));
+        ledger.admit(1, 0, MIB);
+        assertTrue(ledger.waitsForWrites(300));
+        ledger.recordQueued(1, 100, null);
+        assertTrue(isResumed.get());
+        assertFalse(ledger.waitsForWrites(300));
     }
 
     @Test
