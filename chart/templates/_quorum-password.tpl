@@ -54,13 +54,15 @@
 {{- $takesOver := and (eq $quorum.existingSecret $secret) (eq $quorum.user "zk") (ne $quorum.mode "accept") }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .) }}
 {{- $pod := .spec.template.spec }}
-{{- $hasPeers := or (gt (int .spec.replicas) 1) $.Values.observers.replicaCount }}
+{{- $voters := and .spec.replicas (max .spec.replicas $.Values.replicaCount) }}
+{{- $hasPeers := or (gt (int $voters) 1) $.Values.observers.replicaCount }}
 {{- $drops := and (not $reads) (not $takesOver) (contains (quote $secret) (toJson (first $pod.containers).env)) }}
 {{- $adds := and $reads (not (contains (quote $secret) (toJson $pod))) }}
 {{- if and $hasPeers (or $drops $adds) (lookup "v1" "Secret" $.Release.Namespace $secret) }}
 {{- if $adds -}}
-the members run without the password in the Secret {{ $secret }}, so a member that reads it could not rejoin.
-  Delete that Secret, or set {{ $path }}.generatePassword=false.
+the StatefulSet does not use the password in the Secret {{ $secret }}, so a member that reads it could not rejoin.
+  To keep the members' settings, pass --reuse-values or your values files. To undo a failed upgrade, run helm rollback.
+  Delete that Secret only if no member uses it.
 {{- else -}}
 the members log in to each other with the password in the Secret {{ $secret }}, so a member with these values could not rejoin.
   To keep that password, set {{ $path }} to { enabled: true, user: zk, existingSecret: {{ $secret }}, mode: require }.

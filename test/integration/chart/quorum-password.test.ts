@@ -80,6 +80,19 @@ describe.skipIf(HELM_PATH === '')("the members' password", () => {
     await render(without, live, '--is-upgrade');
   });
 
+  it('does not replace the password of members whose values were forgotten', async () => {
+    const live = [...(await render(OWN)), ...listSecrets(await render({}, []))];
+    await expect(render({}, live, '--is-upgrade')).rejects.toThrow('--reuse-values');
+  });
+
+  it('can be dropped from a single member, unless others join it in the same upgrade', async () => {
+    const installed = await render({ replicaCount: 1 }, []);
+    const drop = (replicaCount: number) =>
+      render({ replicaCount, 'auth.quorum.generatePassword': false }, installed, '--is-upgrade');
+    await drop(1);
+    await expect(drop(3)).rejects.toThrow('could not rejoin');
+  });
+
   it('cannot be dropped while the members use it, but can be taken over', async () => {
     const installed = await render({}, []);
     for (const values of [
