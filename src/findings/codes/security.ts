@@ -222,7 +222,7 @@ export const securityCodes = {
     strict: 'never',
     title: 'The members reject a certificate',
     cause:
-      "This member cannot join a quorum, because the TLS handshake with another member fails. The message says whether the other member rejects this member's certificate, or the other way round. The rejected certificate has expired, does not include the host name of its member, or comes from a CA that the other side does not trust.",
+      "This member cannot join a quorum, because the TLS handshake with another member fails. The message says whether the other member rejects this member's certificate, or the other way round. The rejected certificate has expired, does not include the host name of its member, or comes from a CA that the other side does not trust. With TLS 1.2, which ZooKeeper 3.8 uses by default, a member whose own certificate is rejected may log only a broken pipe or `handshake_failure`.",
     fix: 'Renew an expired certificate. Otherwise, correct the certificate or the CA bundle that was changed last. docs/security.md describes the renewal, and how to change the CA.',
   },
 } satisfies CodeDefinitions;

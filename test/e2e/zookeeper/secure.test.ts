@@ -127,8 +127,8 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       await restartMemberAndWait(third);
     });
 
-    // ZooKeeper 3.8.0 uses TLS 1.2, where the member sees only a broken pipe or an unspecific handshake failure.
-    const usesTls13 = isAtLeast(getTestZooKeeperVersion(), '3.8.1');
+    // ZooKeeper 3.8 uses TLS 1.2, where the member sees only a broken pipe or an unspecific handshake failure.
+    const usesTls13 = isAtLeast(getTestZooKeeperVersion(), '3.9.3');
     it.runIf(usesTls13)('a member whose certificate the others do not trust says so', async () => {
       const [, , third] = secure.ensemble.members;
       await stop(third);
