@@ -75,7 +75,9 @@ export async function scale(
     );
   const members = membership?.members.filter((member) => member.set === group) ?? [];
   const hasVoters = members.some(({ role }) => role === 'voter');
-  const joining = wanted.filter((pod) => !members.some((member) => member.pod === pod && member.role));
+  const joining = wanted.filter(
+    (pod) => !members.some((member) => member.pod === pod && hasFinalRole(member)),
+  );
   // A removed member joins again only with a new pod.
   const removed = members
     .filter((member) => member.removed && wanted.includes(member.pod))
@@ -185,6 +187,10 @@ export async function scale(
       `${group} stays at ${replicas} replicas, but ${remaining.join(', ')} may not have left; run this command again`,
     );
   return 0;
+}
+
+function hasFinalRole({ role, awaitsVote }: Membership['members'][number]): boolean {
+  return role !== undefined && !awaitsVote;
 }
 
 /** `group` is the name of the StatefulSet, which may have been deleted before its members were removed. */
@@ -370,7 +376,7 @@ async function waitUntilJoined(
     if (ensemble !== undefined && reasons.length === 0 && !isStatic) {
       const membership = await queryMembership(session, ensemble, getCallTimeoutMs());
       const hasJoined = (name: string) =>
-        membership?.members.some(({ pod, role, serves }) => pod === name && role && serves);
+        membership?.members.some((member) => member.pod === name && hasFinalRole(member) && member.serves);
       reasons = names.filter((name) => !hasJoined(name)).map((name) => `${name} has not joined yet`);
     }
     if (reasons[0] === undefined)

@@ -110,6 +110,7 @@ export const StatusSchema = v.object({
     myid: lenient(ServerIdSchema),
     state: lenient(KeywordSchema),
     startedAt: lenient(TimestampSchema),
+    uptimeSeconds: lenient(CountSchema),
     pendingStop: lenient(v.picklist(['hold', 'shutdown'])),
     waiting: lenient(WaitingSchema),
   }),

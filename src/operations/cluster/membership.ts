@@ -24,7 +24,11 @@ const StatusOutputSchema = v.object({
       stops: v.optional(v.boolean(), false),
       ...v.pick(StatusSchema, ['stall', 'dataMark']).entries,
       reported: v.nullish(
-        v.object({ changes: v.optional(v.string()), voters: v.optional(v.array(v.number())) }),
+        v.object({
+          changes: v.optional(v.string()),
+          voters: v.optional(v.array(v.number())),
+          joinsAs: v.optional(v.string()),
+        }),
       ),
       waiting: v.nullish(v.object({ kind: v.string() })),
     } satisfies FieldsOf<EnsembleStatus['members'][number]>),
@@ -47,6 +51,8 @@ export interface Membership {
     readonly set: string;
     readonly role: 'voter' | 'observer' | undefined;
     readonly serves: boolean;
+    /** True until a future voter has become one. It may be an observer in the meantime. */
+    readonly awaitsVote: boolean;
     readonly removed: boolean;
     readonly isOnHold: boolean;
     /** True if it has dynamic membership, but has not switched from its static server list yet. */
@@ -107,6 +113,7 @@ export async function queryMembership(
         set: podName.replace(/-\d+$/, ''),
         role,
         serves,
+        awaitsVote: !isVoter && reported?.joinsAs === 'participant',
         removed,
         isOnHold,
         hasStaticList: reported?.changes === 'later' || reported?.changes === 'soon',

@@ -43,7 +43,7 @@ export type RemovalStep =
  * Returns the reconfig that adds this member or promotes it to a voter, or undefined if none is needed. A
  * voter is never demoted to an observer, because the quorum may need it.
  *
- * A joining member adds only itself to the configuration. The voters therefore change by one at a time, so
+ * A joining member makes only itself a voter. The voters therefore change by one at a time, so
  * the old and the new majorities always overlap. If several members join at once, the version check lets one
  * succeed, and the others retry.
  */

@@ -43,6 +43,7 @@ const TLS_RELOAD_INTERVAL_MS = 10_000;
 const PASSWORD_CHECK_INTERVAL_MS = 10_000;
 const CONFIG_SAVE_INTERVAL_MS = 30_000;
 const SCALE_DOWN_CHECK_INTERVAL_MS = 30_000;
+const INVITATION_CHECK_INTERVAL_MS = 3_000;
 const REMOVED_POD_CHECK_INTERVAL_MS = 5_000;
 
 /**
@@ -259,6 +260,9 @@ export class BackgroundTasks {
     void runner.run('dynamic configuration watch', () => watchCommittedConfig(member, runner));
     void runner.runPeriodically('dynamic configuration save', CONFIG_SAVE_INTERVAL_MS, saveConfig);
     void runner.run('ensemble join', () => joinEnsemble(member, this.#resolution.findingStore));
+    const { createInvitationCheck } = await import('./reconfig/invite-members.ts');
+    const invite = createInvitationCheck(member, this.#resolution.config?.ensemble.members ?? []);
+    void runner.runPeriodically('invitation of new members', INVITATION_CHECK_INTERVAL_MS, invite);
     const { hasServiceAccountToken } = await import('../../platform/network/kubernetes-api.ts');
     if (!hasServiceAccountToken(process.env)) return;
     const { isRemovedPodKept, removeScaledAwayMembers } = await import('./reconfig/remove-scaled-away.ts');

@@ -309,6 +309,15 @@ describe('scale', () => {
     expect([(await cluster.run('scale 3')).exitCode, cluster.members.size]).toEqual([0, 3]);
   });
 
+  it('waits for a future voter that is still an observer', async () => {
+    const cluster = new MemoryCluster();
+    cluster.invited.add('zk-3');
+    expect(await cluster.run('scale 4 --timeout 20s')).toMatchObject({
+      exitCode: 69,
+      output: containing('zk-3 has not joined yet'),
+    });
+  });
+
   it('does not claim that a member has joined while it has not', async () => {
     expect(await new MemoryCluster().run('scale 4 --wait=false')).toMatchObject({
       exitCode: 0,

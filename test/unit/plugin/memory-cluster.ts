@@ -96,6 +96,8 @@ export class MemoryCluster {
   readonly members = new Set<string>();
   /** The pods that still run a member that has left. */
   readonly removed = new Set<string>();
+  /** Future voters that are still observers. */
+  readonly invited = new Set<string>();
   readonly restore = {
     staged: new Set<string>(),
     confirmed: new Set<string>(),
@@ -378,7 +380,8 @@ export class MemoryCluster {
     const members = names.map((name, id) => ({
       id,
       name: `${name}.zk.db.svc`,
-      votes: this.members.has(name) && !name.includes('observer'),
+      votes: this.members.has(name) && !name.includes('observer') && !this.invited.has(name),
+      ...(this.invited.has(name) && { reported: { joinsAs: 'participant' } }),
       serves: this.#isReady(name),
       removed: this.removed.has(name),
     }));

@@ -2,6 +2,7 @@ import { includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { type Ensemble, listVotingMembers } from '../../../config/ensemble/member.ts';
 import type { StartMode } from '../../../config/ensemble/start-mode.ts';
 import { getUserValue } from '../../../config/render/entry.ts';
+import { getQuorumAuthMode } from '../../../config/settings/sasl.ts';
 import type { Peer } from '../../../quorum/peer.ts';
 import {
   createMembershipWaitFinding,
@@ -63,7 +64,12 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
     services.waiting.info(describeStartMode(startMode));
     const observed = { desiredEnsemble: undefined, member: resolveMember(startMode) };
     const updatedObservation = { ...observation, ...observed };
-    const { ensemble } = observed.member.config;
+    const { ensemble, settings } = observed.member.config;
+    const isOvertaken = listVotingMembers(ensemble).some(({ id }) => id > ensemble.myid);
+    if (startMode.kind === 'join' && isOvertaken && getQuorumAuthMode(settings) === 'require')
+      services.waiting.info(
+        'the voters with a higher id log in to this member only after a voter has added it as an observer; if that does not happen, add this member to ZK_ENSEMBLE of one voter, and restart that voter',
+      );
     // A server can pass on a joining member's startup file, in which it is an observer, as the committed configuration.
     const hasYetToJoin =
       startMode.kind === 'resume' && !includesMember(startMode.configuration, ensemble.myid);

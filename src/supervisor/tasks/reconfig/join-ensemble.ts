@@ -24,6 +24,8 @@ const MIN_RETRY_DELAY_MS = 100;
  */
 const MAX_RETRY_DELAY_MS = 5_000;
 
+type JoinPermission = ReturnType<typeof decideJoinAfterScaling>;
+
 /** The result that is used in place of a reconfig response when the join is postponed. It makes the caller retry. */
 const DEFERRED_JOIN_RESULT: ReconfigResult = {
   kind: 'failed',
@@ -138,19 +140,28 @@ function logRemoval({ log, state }: MemberContext): void {
  * configuration, so the caller must make its reconfig request conditional on that version.
  */
 async function checkMayJoin(
-  { state, membership }: MemberContext,
+  context: MemberContext,
   self: Member,
   committed: CommittedConfiguration,
-): Promise<ReturnType<typeof decideJoinAfterScaling>> {
-  const { members } = committed;
+): Promise<JoinPermission> {
+  const { membership } = context;
   if (planPromotion(committed, self) === undefined) return 'yes';
   await membership.refresh();
   // A member that was removed does not rejoin, because its pod is about to be deleted. If the member rejoined, the
   // ensemble would be left with a voter that no longer exists.
   if (!includesMember(committed, self.id) && membership.wasMember) return 'no';
+  return checkJoinAllowed(context, self, committed, process.uptime() * 1_000);
+}
+
+/** Asks the members whether a static server list or a `scale` command keeps out a member that has run for `uptimeMs`. */
+export async function checkJoinAllowed(
+  { state }: MemberContext,
+  joining: Member,
+  { members }: CommittedConfiguration,
+  uptimeMs: number,
+): Promise<JoinPermission> {
   const { settings } = state.member.config;
-  const uptimeMs = process.uptime() * 1_000;
-  const otherMembers = members.filter(({ id }) => id !== self.id);
+  const otherMembers = members.filter(({ id }) => id !== joining.id);
   const [memberResponses, serviceResponses] = await queryMembersAndService(state.member, otherMembers);
   if (formatStaticMemberIds(memberResponses) !== '') return 'later';
   const scales = [...memberResponses, ...serviceResponses].flatMap(({ member, status }) => {
@@ -158,7 +169,7 @@ async function checkMayJoin(
     return [{ member: { ...member, host: getReportedHost(status) ?? member.host }, scale: status.scale }];
   });
   return decideJoinAfterScaling({
-    self,
+    self: joining,
     members,
     ordinalsStart: getFirstOrdinal(settings),
     uptimeMs,
