@@ -8,6 +8,7 @@ labels:
 resources:
   - services.yaml
   - disruption-budget.yaml
+  - network-policy.yaml
   - stateful-set.yaml
 # Only a generated ConfigMap gets a hash in its name. config.yaml fills it in, and also works on its own.
 configMapGenerator:

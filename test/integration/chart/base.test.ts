@@ -10,7 +10,7 @@ const kubectl = fetchToolOrSkip('kubectl');
 
 /** The expected differences between the chart and the kustomize base, each with its reason. */
 const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string])[] = [
-  [/^NetworkPolicy\//, 'the chart enables networkPolicy by default, and the base has none'],
+  [/^-?NetworkPolicy\//, 'the chart builds its rules from its values and its own labels'],
   [/^Pod\/zk-sanity\b/, '`helm test` runs it; kustomize has no tests'],
   [
     /\.metadata\.namespace: default$/,

@@ -193,6 +193,40 @@ describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernete
     );
   });
 
+  it.each(['base', ...listKustomizations('overlays')])(
+    'only members reach their ports, and only the namespace reaches the plaintext client port (directory: %s)',
+    (path) => {
+      const objects = build(path);
+      const policy = valueAt(findObject(objects, 'NetworkPolicy', 'zk'), 'spec');
+      const podLabels = valueAt(
+        findObject(objects, 'StatefulSet', 'zk'),
+        'spec',
+        'template',
+        'metadata',
+        'labels',
+      );
+      expect(podLabels).toMatchObject(valueAt(policy, 'podSelector', 'matchLabels') as object);
+      const matchLabels = expect.objectContaining({ 'app.kubernetes.io/name': 'zookeeper' });
+      expect(valueAt(policy, 'ingress')).toEqual([
+        { from: [{ podSelector: { matchLabels } }] },
+        { from: [{ podSelector: {} }], ports: [{ port: 'client' }] },
+        { ports: ['client-tls', 'health', 9141, 7000].map((port) => ({ port })) },
+      ]);
+    },
+  );
+
+  it("the base's NetworkPolicy selects only the pods of its own StatefulSet, also with a prefix", () => {
+    const policy = findObject(buildWithComponent('auth', { namePrefix: 'a-' }), 'NetworkPolicy', 'a-zk');
+    expect(valueAt(policy, 'spec', 'podSelector', 'matchLabels', 'zk-ensemble')).toBe('a-zk');
+  });
+
+  it('the patch in the manual removes the NetworkPolicy', () => {
+    const manual = readFileSync(join(CHART_PATH, '../docs/kustomize.md'), 'utf8');
+    const [, patch] = /`(\{ \$patch: delete.*?)`/.exec(manual) ?? [];
+    const objects = buildWithComponent('own-pods', { patches: [{ patch }] });
+    expect(objects.map((tree) => stringAt(tree, 'kind'))).not.toContain('NetworkPolicy');
+  });
+
   it('the network-policy component allows only ZooKeeper pods to connect to the quorum and election ports', () => {
     const rules = listAt(
       findObject(buildWithComponent('network-policy'), 'NetworkPolicy', 'zk'),

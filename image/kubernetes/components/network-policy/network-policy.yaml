@@ -3,6 +3,7 @@ kind: NetworkPolicy
 metadata:
   name: zk
 spec:
+  $patch: replace
   podSelector:
     matchLabels:
       app.kubernetes.io/name: zookeeper
