@@ -15,6 +15,9 @@ import type { ExtensionChoice, PlanInput } from './render/plan-input.ts';
 const MIN_JAVA_VERSION = 17;
 const CLASS_PATH_FLAG_PATTERN = /^(-cp|-classpath|--class-path|-Djava\.class\.path)(=|$)/;
 
+/** The extension's metrics provider, which keeps the names of znodes out of `mntr`. */
+export const NAMELESS_METRICS_PROVIDER = 'zkentrypoint.metrics.NamelessMetricsProvider';
+
 /** Matches the line that the extension's main class prints before it starts ZooKeeper without the extension. */
 export const EXTENSION_FAILURE_PATTERN = /^the zk-entrypoint extension was not loaded: (.*)\n/m;
 
@@ -35,7 +38,7 @@ export function chooseExtension(
 }
 
 /** Returns the jar if the server runs the extension, or as a standalone server its part for clients. */
-export function getExtensionJar(input: PlanInput): string | undefined {
+export function getExtensionJar(input: ZooCfgInput): string | undefined {
   return input.extension?.jar ?? input.standaloneExtensionJar;
 }
 

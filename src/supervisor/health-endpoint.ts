@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import packageJson from '../../package.json' with { type: 'json' };
-import { describeServerAccess, mayPublishZnodeNames } from '../config/access/describe-access.ts';
+import { describeServerAccess } from '../config/access/describe-access.ts';
 import { addOpenSockets } from '../config/access/open-sockets.ts';
 import { formatAccessLogLine, type PortAccess } from '../config/access/port-access.ts';
 import { listVotingMembers } from '../config/ensemble/member.ts';
@@ -332,7 +332,7 @@ export class HealthEndpoint {
       // Otherwise a rolling update would stop the next member too early.
       readiness: member?.state.isResyncing ? 'serving' : settings.readiness,
       metricNames: settings.metricNames,
-      hidesZnodeNames: !mayPublishZnodeNames(settings, this.#access),
+      hidesZnodeNames: !settings.hasNamespaceMetrics,
       zone: settings.zone,
       nowMs: Date.now(),
       startedAtMs,

@@ -114,14 +114,6 @@ export function listClientPorts(access: readonly PortAccess[]): PortAccess[] {
   return ports.filter(({ name, address }) => name !== 'client' || ports.length === 1 || !isLoopback(address));
 }
 
-/** The health and metrics ports admit anyone, so by default they name znodes only if a client port does too. */
-export function mayPublishZnodeNames(
-  { hasNamespaceMetrics }: Pick<ValidationInput['settings'], 'hasNamespaceMetrics'>,
-  access: readonly PortAccess[] = [],
-): boolean {
-  return hasNamespaceMetrics ?? listClientPorts(access).some(({ admits }) => admits === 'anyone');
-}
-
 /** A manifest rarely includes the Secret with the users, but it is enough to know that there are some. */
 function assumeClientUsers(input: ValidationInput): ValidationInput {
   if (!input.unknown.has('clientUsers') || input.settings.clientLogin === undefined) return input;

@@ -1,3 +1,4 @@
+import { NAMELESS_METRICS_PROVIDER } from '../extension.ts';
 import { isQuorumOfOne } from '../render/zoo-cfg-entries.ts';
 import { getEffectiveValue, isKeyEnabled } from '../validation/effective-values.ts';
 import type { ValidationInput } from '../validation/input.ts';
@@ -48,6 +49,7 @@ export function listListeners(input: ValidationInput): Listener[] {
   const self = runsInQuorumMode ? ensemble?.self : undefined;
   const quorumHost = isKeyEnabled(input, 'quorumListenOnAllIPs') ? undefined : (self?.wildcard ?? self?.host);
   const providerPort = read('metricsProvider.httpPort');
+  const provider = read('metricsProvider.className');
   return [
     listen('client', 'ZK_CLIENT_PORT', settings.clientPort, read('clientPortAddress')),
     listen('quorum', 'ZK_SERVER_PORT', self?.serverPort, quorumHost),
@@ -69,7 +71,8 @@ export function listListeners(input: ValidationInput): Listener[] {
     listen(
       'metrics',
       providerPort === undefined ? 'metricsProvider.className' : 'metricsProvider.httpPort',
-      providerPort ?? (read('metricsProvider.className') && DEFAULT_METRICS_PROVIDER_PORT),
+      providerPort ??
+        (provider === NAMELESS_METRICS_PROVIDER ? undefined : provider && DEFAULT_METRICS_PROVIDER_PORT),
       read('metricsProvider.httpHost'),
     ),
     ...listJvmArguments(input).map(({ argument, source }) => {

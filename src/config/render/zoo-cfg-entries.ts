@@ -1,5 +1,6 @@
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
 import { formatQuorumAddress } from '../ensemble/member.ts';
+import { getExtensionJar, NAMELESS_METRICS_PROVIDER } from '../extension.ts';
 import { chooseInitLimit } from '../init-limit.ts';
 import { isReservedZooCfgKey, settingDefinitions, settingEntries } from '../settings/table.ts';
 import { getPlaintextAddress } from '../settings/tls.ts';
@@ -33,6 +34,7 @@ export function buildZooCfgEntries(input: ZooCfgInput): readonly ZooCfgEntry[] {
     ...extraEntries,
     ...buildSnapshotFormatEntries(input),
     ...buildTxnLogLimitEntries(input),
+    ...buildMetricsEntries(input),
   ];
   return distribution === undefined
     ? entries
@@ -184,6 +186,15 @@ function buildSnapshotFormatEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const needsZxid = isTrue('admin.snapshot.enabled', false) || isTrue('admin.restore.enabled', false);
   if (isTrue('digest.enabled', true) || needsZxid || getUserValue(key, input) !== undefined) return [];
   return createEntries(settingDefinitions.dataDir.variable, { [key]: false });
+}
+
+/** Only the supervisor is certain to put the extension on the class path, without which ZooKeeper rejects this entry. */
+function buildMetricsEntries(input: ZooCfgInput): ZooCfgEntry[] {
+  const key = 'metricsProvider.className';
+  const hasExtension = input.isSupervised && getExtensionJar(input) !== undefined;
+  const hasOwnProvider = input.settings.extraConfig.some(([name]) => name === key);
+  if (!hasExtension || hasOwnProvider || input.settings.hasNamespaceMetrics) return [];
+  return createEntries(settingDefinitions.hasNamespaceMetrics.variable, { [key]: NAMELESS_METRICS_PROVIDER });
 }
 
 /** ZooKeeper's default for snapSizeLimitInKb (ZooKeeperServer). */

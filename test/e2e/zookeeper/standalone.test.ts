@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
@@ -14,6 +15,7 @@ import {
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
+  restartMemberAndWait,
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -55,6 +57,31 @@ describe('a standalone server', () => {
       all.filter((line) => !/\[(main:|zk-entrypoint\])/.test(line));
     expect(keepServerLines(await collectLogLines())).toEqual(keepServerLines(before));
   });
+
+  it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
+    '`mntr` and /metrics name a znode only with ZK_NAMESPACE_METRICS=true',
+    async () => {
+      const findNames = async () => {
+        await write(member, '/customer-a', 'data');
+        const { host, port, healthPort } = member;
+        const mntr = await sendFourLetterCommand({
+          host,
+          port,
+          command: 'mntr',
+          timeoutMs: 5_000,
+          maxBytes: 1_000_000,
+        });
+        const metrics = await (await fetch(`http://${host}:${healthPort}/metrics`)).text();
+        const texts = [mntr.kind === 'answer' ? mntr.text : '', metrics];
+        for (const text of texts) expect(text).toContain('znode_count');
+        return texts.map((text) => text.includes('customer-a'));
+      };
+      await restartMemberAndWait(member, { env: { ZK_NAMESPACE_METRICS: 'true' } });
+      await expect.poll(findNames).toEqual([true, true]);
+      await restartMemberAndWait(member);
+      expect(await findNames()).toEqual([false, false]);
+    },
+  );
 
   it('when the JVM is killed, zk-entrypoint logs the exit code and exits, and the data is intact after a restart', async () => {
     await write(member, '/kept', 'yes');

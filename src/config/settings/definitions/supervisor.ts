@@ -117,11 +117,10 @@ export const metricsSettings = {
       "The naming schemes for ZooKeeper's metrics in /metrics. `provider` uses the same names as ZooKeeper's Prometheus provider, so that existing dashboards work. `prometheus` uses zookeeper_* names that follow Prometheus conventions, with values in seconds and bytes. `exporter` uses the zk_* names of exporters that read the mntr command.",
     goesTo: '/metrics',
   }),
-  hasNamespaceMetrics: defineOptionalSetting('ZK_NAMESPACE_METRICS', booleanType, {
-    whenUnset: 'true if a client port admits anyone',
+  hasNamespaceMetrics: defineSetting('ZK_NAMESPACE_METRICS', booleanType, false, {
     description:
-      'Whether /metrics has the metrics for each top-level znode. They reveal its name to anyone who can reach the port.',
-    goesTo: '/metrics',
+      'Adds the metrics for each top-level znode to /metrics and mntr. They reveal its name to anyone who can reach the health port or a client port. Without the Java extension, mntr always has them.',
+    goesTo: '/metrics, mntr',
   }),
   metricsPorts: defineSetting('ZK_METRICS_PORTS', portListType, [], {
     description:

@@ -1,0 +1,2 @@
+/** What the server's metrics give out. */
+package zkentrypoint.metrics;
