@@ -51,6 +51,6 @@ export function createConsentChecker(
  * Returns the advice, for an error message, that tells the operator which ZK_CONSENT value overrides the
  * error.
  */
-export function formatConsentHint(consent: Consent): string {
-  return `to continue anyway, this time only, set ZK_CONSENT=${formatConsentToken(consent)}`;
+export function formatConsentHint(consent: Consent, purpose = 'to continue anyway'): string {
+  return `${purpose}, this time only, set ZK_CONSENT=${formatConsentToken(consent)}`;
 }

@@ -34,6 +34,8 @@ export interface Diagnosis {
 /** How long the start of an empty ensemble is pointed out. After that, the failing backup job raises an alert. */
 const EMPTY_START_NOTICE_MS = 86_400_000;
 
+const RETAINED_VOLUMES_PAGE = 'docs/recovery.md#reuse-retained-volumes';
+
 export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: number): Diagnosis {
   const { platform = 'kubernetes' } = context;
   const podCause = context.causes?.[0];
@@ -110,14 +112,10 @@ function diagnoseAllVolumesLost({ members }: EnsembleStatus, context: StatusCont
   if (!members.some(({ waiting }) => waiting?.kind === 'lost')) return undefined;
   return {
     cause: 'The ensemble has lost all its volumes, and waits instead of starting empty.',
-    next: suggestRestore('', context),
-  };
-}
-
-function suggestRestore(condition: string, { isBackupScheduled }: StatusContext): NextStep {
-  return {
-    text: `${condition}first look for retained volumes (docs/recovery.md#reuse-retained-volumes), and otherwise run`,
-    commands: [`kubectl zk restore ${isBackupScheduled ? '--from latest' : 'FILE'} --dry-run`],
+    next: {
+      text: `first look for retained volumes (${RETAINED_VOLUMES_PAGE}), and otherwise run`,
+      commands: [`kubectl zk restore ${context.isBackupScheduled ? '--from latest' : 'FILE'} --dry-run`],
+    },
   };
 }
 
@@ -173,12 +171,15 @@ function suggestRecovery(
 ): NextStep {
   const text = `${introduction} preview a recovery`;
   if (platform === 'kubernetes') return { text, commands: ['kubectl zk recover --dry-run'] };
-  const hosts = members.map(({ host }) => host);
+  // Compose knows a member by its service name, without the domain that the server list may add.
+  const getName = ({ host }: MemberSummary) =>
+    platform === 'container' && !/^[\d.]+$/.test(host) ? host.replace(/\..*/, '') : host;
+  const [survivor = 'SERVICE'] = members.filter(hasData).map(getName);
   return {
     text: `${text} from outside the members; adapt --members and --exec to how you reach them`,
     commands: [
-      ...(platform === 'container' ? listCopyCommands(members.find(hasData)?.host ?? 'SERVICE') : []),
-      `zk-entrypoint recover --dry-run ${formatMemberFlags(platform, hosts)}`,
+      ...(platform === 'container' ? listCopyCommands(survivor) : []),
+      `zk-entrypoint recover --dry-run ${formatMemberFlags(platform, members.map(getName))}`,
     ],
   };
 }
@@ -221,7 +222,10 @@ function diagnoseMember({ members }: EnsembleStatus, pods: PodStates = new Map()
   );
 }
 
-/** Unless the controller has seen the ensemble serve, no member can tell the loss of all volumes from a first start. */
+/**
+ * Unless the controller has seen the ensemble serve, no member can tell the loss of all volumes from a first start.
+ * A new ensemble is far more likely, so this suggests no step.
+ */
 function diagnoseEmptyStart(
   { members }: EnsembleStatus,
   context: StatusContext,
@@ -231,13 +235,9 @@ function diagnoseEmptyStart(
   if (history?.origin !== 'empty' || nowMs - Date.parse(history.since) > EMPTY_START_NOTICE_MS)
     return undefined;
   const { platform = 'kubernetes', isBackupScheduled } = context;
-  // A restore would not help a member that has a problem of its own.
-  const mayRestore =
-    platform === 'kubernetes' && isBackupScheduled && members.every(({ problems }) => problems.length === 0);
-  return {
-    cause: `The ensemble is new: it started without data at ${history.since}.`,
-    ...(mayRestore && {
-      next: suggestRestore('none if you expect that; if it has lost its volumes, ', context),
-    }),
-  };
+  const hint =
+    platform === 'kubernetes' && isBackupScheduled
+      ? ` If you expected data, see ${RETAINED_VOLUMES_PAGE}.`
+      : '';
+  return { cause: `The ensemble is new: it started without data at ${history.since}.${hint}` };
 }

@@ -340,7 +340,7 @@ function describeProblems({ problems, details }: MemberSummary, platform: Platfo
   }
   if (details?.rejectedTlsClients) {
     messages.push(
-      `the member has rejected ${pluralize(details.rejectedTlsClients, 'TLS handshake')} since it started, usually because a client's certificate has expired or is from another CA; search its log for "Rejected the TLS client"`,
+      `the member has rejected ${pluralize(details.rejectedTlsClients, 'TLS handshake')} since it started; for the client and the reason, search its log for "Rejected the TLS client"`,
     );
   }
   if (details?.recentlySlowedSeconds) {

@@ -140,9 +140,9 @@ async function printStatus(
     formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
       ...(await describeMissingMember(session, ensemble, ensemble.workloads.statefulSets)),
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),
+      ...(await describeAuthorities(session, ensemble, ensemble.workloads.statefulSets)),
       ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
       ...(await describeController(session, ensemble.statefulSet, ensemble.workloads)),
-      ...(await describeAuthorities(session, ensemble, ensemble.workloads.statefulSets)),
       ...(await describeRejectedBackup(session, ensemble.statefulSet, ensemble.workloads.pods)),
     ]);
   const diagnoses = diagnose();

@@ -42,7 +42,8 @@ export function formatConsentAdvice(
   kind: AwaitedConsentKind,
   { volume }: Observation,
   services: StartupServices,
+  purpose?: string,
 ): string {
   const consent = deriveConsent(kind, services.getConsentState(volume));
-  return `${formatConsentHint(consent)}, or run in this container: zk-entrypoint consent ${consent.token}`;
+  return `${formatConsentHint(consent, purpose)}, or run in this container: zk-entrypoint consent ${consent.token}`;
 }

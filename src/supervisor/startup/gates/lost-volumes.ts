@@ -12,6 +12,7 @@ import { findGivenConsent, formatConsentAdvice, recordConsent } from './consent.
 
 const WAYS_OUT =
   'look for retained volumes (docs/recovery.md#reuse-retained-volumes), or else restore a backup with kubectl zk restore';
+const PURPOSE = 'to start empty on purpose';
 
 /**
  * Keeps an ensemble from starting empty although the controller has seen it serve. Only the first voter takes the
@@ -35,9 +36,9 @@ export function createLostVolumesGate(services: StartupServices): Gate {
       };
     const consentAdvice =
       first === undefined
-        ? formatConsentAdvice('empty-volume', observation, services)
-        : `see the log of ${first.host}`;
-    const remedy = `${WAYS_OUT}; to start empty on purpose, ${consentAdvice}`;
+        ? formatConsentAdvice('empty-volume', observation, services, PURPOSE)
+        : `${PURPOSE}, see the log of ${first.host}`;
+    const remedy = `${WAYS_OUT}; ${consentAdvice}`;
     services.consents.answer(remedy);
     const message = 'the ensemble has served before, but the volumes of all voters are empty';
     return { kind: 'wait', wait: { reason: 'lost', kind: 'lost', message, remedy, isReady: true } };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { addPodToCommands, addTarget, splitAtCommands } from '../../../../src/health/ensemble/commands.ts';
-import type { StatusContext } from '../../../../src/health/ensemble/diagnosis.ts';
+import { diagnose, type StatusContext } from '../../../../src/health/ensemble/diagnosis.ts';
 import type { MemberResponses } from '../../../../src/health/ensemble/member-summary.ts';
 import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
@@ -91,6 +91,16 @@ describe('the cause and the next step', () => {
     expect(lines.join()).not.toContain('kubectl');
   });
 
+  it('the recovery names Compose services without the domain of their network alias', async () => {
+    const status = await collectFakeStatus([empty(1), empty(2), survivor(3)]);
+    const members = status.members.map((member) => ({ ...member, host: `zk${member.id}.internal` }));
+    expect(diagnose({ ...status, members }, { platform: 'container' }, 0).next?.commands).toEqual([
+      expect.stringContaining(' cp zk3:'),
+      expect.anything(),
+      expect.stringContaining(' --members zk1,zk2,zk3 '),
+    ]);
+  });
+
   it.each<[string, Responses, StatusContext]>([
     ['are down in containers', down, { platform: 'container' }],
     ['are down, as seen from a pod', down, {}],
@@ -179,16 +189,16 @@ describe('the cause and the next step', () => {
     ['empty', '2025-01-01T00:00:00Z', true, false],
     ['restore', SINCE, true, false],
   ] as const)(
-    'a recent empty start is pointed out, with a restore if backups are scheduled (%s, %s, %s)',
+    'a recent empty start is pointed out, but a restore is not the next step (%s, %s, %s)',
     async (origin, since, isBackupScheduled, isShown) => {
       const history = { id: 'a'.repeat(16), origin, since };
       const responses = ['leader', 'follower', 'follower'].map((mode, index) =>
         createSupervisedMember(index + 1, mode, { history }),
       );
       const lines = await render(responses, { isBackupScheduled });
-      expect(lines.at(-1) === '  kubectl zk restore --from latest --dry-run').toBe(isShown);
+      expect(lines.join(' ')).not.toMatch(/Next step|kubectl zk restore/);
       expect(lines.join(' ').includes('recovery.md#reuse-retained-volumes')).toBe(isShown);
-      expect(lines.includes(`The ensemble is new: it started without data at ${SINCE}.`)).toBe(
+      expect(lines.join(' ').includes(`The ensemble is new: it started without data at ${SINCE}.`)).toBe(
         origin === 'empty' && since === SINCE,
       );
     },

@@ -253,7 +253,7 @@ describe('the default output of the status command', () => {
     const details = parseDetails({ info: { rejectedTlsClients: 20, turnedAwayTlsClients: 1 } });
     const status = updateMembers(await collectFakeStatus([leader, follower, follower]), () => ({ details }));
     expect(renderCompact(status).join(' ')).toMatch(
-      /rejected 20 TLS handshakes.*turned away 1 TLS connection /,
+      /rejected 20 TLS handshakes since it started; for the.*turned away 1 TLS connection /,
     );
   });
 

@@ -404,7 +404,7 @@ describe('a member of an ensemble that has served', () => {
     expect(waits.at(-1)).toMatchObject({
       kind: 'lost',
       remedy: expect.stringMatching(
-        /retained volumes.*kubectl zk restore.*on purpose.*zk-entrypoint consent \w+/,
+        /retained volumes.*kubectl zk restore.*on purpose, this time only, set .*zk-entrypoint consent \w+/,
       ),
     });
   });
