@@ -20,8 +20,9 @@ x-member: &member
     timeout: 4s
     start_period: 60s
 
-x-environment: &environment
-  ZK_ENSEMBLE: server.1=zk1 server.2=zk2 server.3=zk3
+x-environment: &environment # These names exist only on the network `members`, and the quorum and election ports listen only there.
+  ZK_ENSEMBLE: server.1=zk1.internal server.2=zk2.internal server.3=zk3.internal
+  ZK_QUORUM_LISTEN_ON_ALL_IPS: "false"
   # A member is healthy only while it serves in a quorum, so applications can use `condition: service_healthy`.
   ZK_READINESS: serving
 
@@ -32,6 +33,7 @@ services:
     environment:
       <<: *environment
       ZK_MYID: 1
+    networks: { default: {}, members: { aliases: [zk1.internal] } }
     ports: ["127.0.0.1:2181:2181"]
     volumes: ["zk1:/var/lib/zookeeper"]
 
@@ -41,6 +43,7 @@ services:
     environment:
       <<: *environment
       ZK_MYID: 2
+    networks: { default: {}, members: { aliases: [zk2.internal] } }
     ports: ["127.0.0.1:2182:2181"]
     volumes: ["zk2:/var/lib/zookeeper"]
 
@@ -50,8 +53,13 @@ services:
     environment:
       <<: *environment
       ZK_MYID: 3
+    networks: { default: {}, members: { aliases: [zk3.internal] } }
     ports: ["127.0.0.1:2183:2181"]
     volumes: ["zk3:/var/lib/zookeeper"]
+
+# Attach no other container to this network, because it could become a voter.
+networks:
+  members: { internal: true }
 
 volumes:
   zk1:

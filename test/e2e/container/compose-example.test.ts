@@ -4,6 +4,9 @@ import { image } from '../../support/container-engine.ts';
 import { hasCompose } from './compose.ts';
 import { createExample, MEMBERS } from './compose-example.ts';
 
+const listOpenPorts = (host: string) =>
+  `for port in 2181 3888; do if nc -z -w 5 ${host} $port 2>/dev/null; then echo $port; fi; done`;
+
 describe.skipIf(!hasCompose)('the example Docker Compose file', () => {
   it('the containers become healthy once the ensemble has quorum, and the data survives `compose down` and `compose up`', async () => {
     const { compose, exec, waitUntilHealthy } = await createExample();
@@ -15,6 +18,11 @@ describe.skipIf(!hasCompose)('the example Docker Compose file', () => {
     for (const member of MEMBERS) await waitUntilHealthy(member);
     await exec('zk1', 'zkCli.sh', 'create', '/kept', 'acknowledged');
     expect(await compose('logs')).not.toMatch(/(warning|error) ZK-/);
+    const [ownNetwork, defaultNetwork] = await Promise.all([
+      exec('zk1', 'sh', '-c', listOpenPorts('zk2.internal')),
+      compose('run', '--rm', '--no-TTY', 'application', 'sh', '-c', listOpenPorts('zk2')),
+    ]);
+    expect([ownNetwork, defaultNetwork]).toEqual(['2181\n3888', '2181']);
     await compose('down');
 
     await compose('up', '--detach');

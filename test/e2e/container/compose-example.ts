@@ -10,7 +10,7 @@ export const MEMBERS = ['zk1', 'zk2', 'zk3'];
 export async function createExample({ image = testImage, environment = {} } = {}) {
   const override = `{ports: !reset [], image: "${image}", environment: ${JSON.stringify(environment)}}`;
   const project = await createProject(
-    `services:\n${MEMBERS.map((name) => `  ${name}: ${override}\n`).join('')}`,
+    `services:\n${MEMBERS.map((name) => `  ${name}: ${override}\n`).join('')}  application: {image: "${image}", profiles: [manual]}\n`,
     EXAMPLE,
   );
   const { compose, exec, waitUntilServing } = project;
