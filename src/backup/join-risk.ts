@@ -18,7 +18,7 @@ export function isSource(peer: Status, { voters }: JoiningMember): boolean {
   if (waiting?.data?.unservedSince !== undefined) return true;
   const id = getReportedId(peer);
   if (id !== undefined && !voters.includes(id)) return false;
-  // Earlier versions do not report `hasData` for a member on hold, so it is assumed to have data.
+  // A member on hold that cannot tell is assumed to have data.
   if (waiting?.kind === 'held') return waiting.hasData !== false;
   return peer.zookeeper?.mode !== undefined || peer.member?.volume === 'data';
 }
@@ -53,7 +53,7 @@ function isServing(peer: Status): boolean {
   return (isInQuorum(mode) || mode === 'standalone') && !isAboutToStop(peer);
 }
 
-/** Returns undefined for an earlier version that does not describe its data. */
+/** Returns undefined for a member that does not describe its data. */
 function describeData({ entrypoint, member }: Status): HeldData | undefined {
   if (entrypoint.waiting?.kind === 'held') return entrypoint.waiting.data;
   if (member === undefined) return undefined;

@@ -37,7 +37,7 @@ const ConfigurationSchema = v.object({ version: HexSchema, servers: listOf(v.str
 
 const VolumeSpaceSchema = v.object({ freeBytes: v.number(), sizeBytes: v.number() });
 
-/** With the history and the last zxid, these keys describe a `DataCopy`. Earlier versions do not report them. */
+/** With the history and the last zxid, these keys describe a `DataCopy`. */
 const COPY_RECORD_FIELDS = { timeline: v.optional(TimelineSchema), mark: v.optional(DataMarkSchema) };
 
 /** The newest data on a member's volume that clients have seen. */

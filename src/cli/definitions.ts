@@ -437,7 +437,7 @@ export const commandDefinitions = {
       example: 'kubectl create job zk-backup-now --from=cronjob/zk-backup',
     })
       .addArgument(
-        new Argument('<step>').choices(['ping', 'check', 'verify', 'publish', 'record', 'latest'] as const),
+        new Argument('<step>').choices(['check', 'verify', 'publish', 'record', 'latest'] as const),
       )
       .option('--upload <name>', 'the temporary name of the new archive')
       .addOption(

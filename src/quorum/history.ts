@@ -81,8 +81,8 @@ export function agreeOnHistory(
   if (!isLeader || own.history !== undefined) return own;
   const inherited = reports.find((report) => report.history && !isProposal(report))?.history;
   if (inherited !== undefined) return { history: inherited, isHistoryConfirmed: false };
-  // Create an identity for existing data only if every voter reports that it has none. A voter that is down, or that
-  // was rolled back to an earlier version, may have a confirmed one on its volume.
+  // Create an identity for existing data only if every voter reports that it has none. A voter that is down may have
+  // a confirmed one on its volume.
   const hasNone = (id: number) =>
     id === myid || reports.some((it) => it.id === id && it.isHistoryConfirmed === false && !it.history);
   return voters.every(hasNone) ? { history: createHistory('existing'), isHistoryConfirmed: false } : own;

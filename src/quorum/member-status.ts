@@ -49,14 +49,14 @@ export const MemberStatusSchema = v.object({
   volume: v.picklist(['empty', 'data']),
   /**
    * The mount points of the data directories, with `/` for anything that belongs to the container. Absent outside
-   * Kubernetes, and in older versions.
+   * Kubernetes.
    */
   dataMounts: v.optional(listOf(textOfLength(4_096), 2)),
-  /** The history to which the data on the volume belongs. Absent until it has an identity, and in older versions. */
+  /** The history to which the data on the volume belongs. Absent until it has an identity. */
   history: v.optional(HistorySchema),
-  /** True once a majority of the voters is known to have recorded `history`. Absent in older versions. */
+  /** True once a majority of the voters is known to have recorded `history`. */
   isHistoryConfirmed: v.optional(v.boolean()),
-  /** How the recent epochs of that data began. Absent without data, and in older versions. */
+  /** How the recent epochs of that data began. Absent without data. */
   timeline: v.optional(TimelineSchema),
   /**
    * The server ids of the voters at the time this member last served clients, as recorded on its volume.
@@ -72,7 +72,7 @@ export const MemberStatusSchema = v.object({
   hasStandaloneData: v.optional(v.boolean()),
   /** True while the supervisor waits and has not started ZooKeeper yet. */
   waiting: v.boolean(),
-  /** True once the server has served since it was started. Absent in older versions. */
+  /** True once the server has served since it was started. */
   hasServed: v.optional(v.boolean()),
   /** The peer with other data because of which this member does not start. */
   rivalId: v.optional(ServerIdSchema),
@@ -92,7 +92,7 @@ export const MemberStatusSchema = v.object({
    */
   committed: v.nullish(v.object({ version: textMatching(/^[0-9a-f]{1,16}$/), servers: ServerLinesSchema })),
   /**
-   * Whether this member can take part in a reconfig. Absent with static membership, and in older versions.
+   * Whether this member can take part in a reconfig. Absent with static membership.
    * - `never`: it is configured with ZK_MEMBERSHIP=static, although a committed configuration exists.
    * - `later`: it still runs with the initial static server list.
    * - `soon`: a reconfig was requested, and it is about to restart with a dynamic configuration.
@@ -101,12 +101,9 @@ export const MemberStatusSchema = v.object({
   changes: v.optional(v.picklist(RECONFIG_READINESS)),
   /** True if this member was removed from the committed configuration but its pod is still running. */
   isRemoved: v.optional(v.boolean()),
-  /** Whether the server runs with the Java extension. Absent for a standalone server, and in older versions. */
+  /** Whether the server runs with the Java extension. Absent for a standalone server. */
   extension: v.optional(v.boolean()),
-  /**
-   * The role that this member requests while it is not a voter in the committed configuration. Older versions
-   * do not report it.
-   */
+  /** The role that this member requests while it is not a voter in the committed configuration. */
   joinsAs: v.optional(v.picklist(['participant', 'observer'])),
   /**
    * The last `zk-entrypoint scale` command that ran on this member: its replica count, and how long ago it

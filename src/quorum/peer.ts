@@ -18,7 +18,7 @@ export interface Peer {
   readonly member: Member;
   /** The peer's /status response. Undefined if there was none, or if it is not trusted. */
   readonly report?: Status | undefined;
-  /** The `member` object of that response, which older versions lack. */
+  /** The `member` object of that response, which a starting or held member lacks. */
   readonly status?: MemberStatus | undefined;
   /**
    * Why the peer reported no status. Messages print this text after the host name, as in `zk-2 does not

@@ -64,9 +64,9 @@ function hasRunningQuorum(input: JoinInput): boolean {
   return listVotersWithData(input).filter(isAlly).some(keepsQuorum);
 }
 
-/** A quorum without a spare voter pauses while one of them restarts. Earlier versions do not report `hasServed`. */
+/** A quorum without a spare voter pauses while one of them restarts. */
 function keepsQuorum({ mode, isElecting, status }: Peer): boolean {
-  return isInQuorum(mode) || (isElecting === true && status?.hasServed !== false);
+  return isInQuorum(mode) || (isElecting === true && status?.hasServed === true);
 }
 
 /**

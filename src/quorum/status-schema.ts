@@ -114,7 +114,7 @@ export const StatusSchema = v.object({
     pendingStop: lenient(v.picklist(['hold', 'shutdown'])),
     waiting: lenient(WaitingSchema),
   }),
-  /** Missing if the supervisor is an older version, or if it has refused to start ZooKeeper. */
+  /** Missing until the supervisor has read its volume, or if it has refused to start ZooKeeper. */
   member: lenient(MemberStatusSchema),
   zookeeper: lenient(
     v.object({
@@ -136,7 +136,7 @@ export const StatusSchema = v.object({
     v.object({
       clientPort: lenient(CountSchema),
       problem: lenient(PrintableLineSchema),
-      /** A machine-readable code for `problem`. Older versions do not send it. */
+      /** A machine-readable code for `problem`. */
       cause: lenient(KeywordSchema),
       synced: lenient(v.boolean()),
       uptimeSeconds: lenient(CountSchema),
@@ -144,7 +144,7 @@ export const StatusSchema = v.object({
       rejectedConnections: lenient(CountSchema),
     }),
   ),
-  /** Present only in the verbose status of a member that is part of a quorum. Older versions do not send it. */
+  /** Present only in the verbose status of a member that is part of a quorum. */
   replica: lenient(ReplicaSampleSchema),
   dataMark: lenient(DataMarkSchema),
   stall: lenient(StallReportSchema),

@@ -35,8 +35,6 @@ import { buildManifest, describeOrigin, describeVolume } from '../write-archive.
 type Flags = FlagsOf<'backup-step'>;
 
 const STEPS = {
-  /** Does nothing. The job of 253ca262 runs it first, and would skip its checks if it failed. */
-  ping: async () => [],
   check: checkBeforeUpload,
   verify: () =>
     readRestoreInput({ path: '-' }, undefined, async ({ chunks }) => {
@@ -53,7 +51,7 @@ const STEPS = {
     recordBackupTime((await loadBackupConfig()).settings, takenAt);
     return [];
   },
-  /** With --upload, it checks that choice instead. Earlier versions ignore the flag. */
+  /** With --upload, it checks that choice instead. */
   async latest({ upload }: Flags) {
     if (upload !== undefined) return checkSelection(upload);
     const { name, skipped } = selectLatest(await readCatalog(), describeOrigin(await loadBackupConfig()));

@@ -86,8 +86,8 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
 }
 
 /**
- * Reads what `kubectl zk status` knows about the pods. The plugin uses variables, because earlier images would reject a
- * flag. During --watch that knowledge gets outdated, so no pod counts as starting or failing.
+ * Reads what `kubectl zk status` knows about the pods. During --watch that knowledge gets outdated, so no pod counts as
+ * starting or failing.
  */
 function readPluginContext(isWatching: boolean): StatusContext & { readonly pods: PodStates } {
   const pods = new Map(parsePodStates(process.env['KUBECTL_ZK_PODS']));

@@ -105,26 +105,6 @@ export function formatServerLines({ members }: MemberList): string[] {
   return members.map((member) => `server.${member.id}=${formatQuorumAddress(member)}:${member.role}`);
 }
 
-/**
- * Formats the `server.N` lines with client ports, for the copy of the dynamic configuration that is stored on the
- * volume. The ports allow a rollback to the earliest zk-entrypoint versions with dynamic membership, which cannot start
- * a server without them.
- *
- * Each line also gets a client address. If `clientAddress` is the host name of a member, each line uses its own
- * member's host name. Otherwise, all lines use `clientAddress`.
- */
-export function formatServerLinesWithClientPorts(
-  { members }: MemberList,
-  { clientPort, clientAddress }: { readonly clientPort: number; readonly clientAddress: string | undefined },
-): string[] {
-  const isClientAddressMemberHost = members.some(({ host }) => host === clientAddress);
-  return formatServerLines({ members }).map((line, index) => {
-    const address = isClientAddressMemberHost ? members[index]?.host : clientAddress;
-    const addressPrefix = address === undefined ? '' : `${address.includes(':') ? `[${address}]` : address}:`;
-    return `${line};${addressPrefix}${clientPort}`;
-  });
-}
-
 export function listConfigVoterIds({ members }: MemberList): readonly number[] {
   return members.filter(({ role }) => role === 'participant').map(({ id }) => id);
 }

@@ -3,13 +3,11 @@ import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
 import {
   type CommittedConfiguration,
   formatServerLines,
-  formatServerLinesWithClientPorts,
   includesMember,
 } from '../ensemble/dynamic-config.ts';
 import type { StartMode } from '../ensemble/start-mode.ts';
 import { MASK } from '../settings/mask.ts';
 import { settingDefinitions } from '../settings/table.ts';
-import { getPlaintextAddress } from '../settings/tls.ts';
 import { formatPurgeInterval } from '../settings/types/purge-interval.ts';
 import { createEntries, type ZooCfgEntry } from './entry.ts';
 import { maskConfigValue } from './mask-values.ts';
@@ -113,12 +111,11 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
  * marks a copy that zk-entrypoint keeps for itself.
  */
 export function renderCommittedConfig(
-  settings: Pick<PlanInput['settings'], 'dataDir' | 'clientPort' | 'clientAddress'>,
+  settings: Pick<PlanInput['settings'], 'dataDir'>,
   configuration: CommittedConfiguration,
 ): RenderedFile {
   const path = `${getDynamicConfigDir(settings.dataDir)}/heard.${configuration.version.toString(16)}`;
-  const ports = { clientPort: settings.clientPort, clientAddress: getPlaintextAddress(settings) };
-  return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
+  return createTextFile(path, formatServerLines(configuration));
 }
 
 /** Marks the copy of another image's zoo.cfg that `renderServerConfig` has replaced. */

@@ -1,4 +1,4 @@
-import { DEFAULT_OBSERVER_ID_OFFSET, quorumSize } from '../../config/ensemble/member.ts';
+import { quorumSize } from '../../config/ensemble/member.ts';
 import { findScaleDowns, formatScaleCommand } from '../../quorum/reconfig/scaling.ts';
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
@@ -119,15 +119,9 @@ function compareMembers(
     (member) =>
       !member.removed && !isStuck(member) && !hasOtherData(member) && listJoinProblems(member).length === 0,
   );
-  const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) => {
-    if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';
-    // An older zk-entrypoint does not report whether it joins as a voter or an observer, so infer the role from the
-    // server id. Observers in a separate StatefulSet (ZK_OBSERVER_OF) have ids from DEFAULT_OBSERVER_ID_OFFSET
-    // upward.
-    const hasObserverId =
-      id >= DEFAULT_OBSERVER_ID_OFFSET && voters.every((voter) => voter < DEFAULT_OBSERVER_ID_OFFSET);
-    return !hasObserverId && !configuredObservers.includes(id);
-  };
+  // A member reports `joinsAs` only once it has chosen how to start, unless its settings do not list it.
+  const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) =>
+    reported?.joinsAs === undefined ? !configuredObservers.includes(id) : reported.joinsAs === 'participant';
   return {
     ...committed,
     joining: getMemberNames(joiningMembers),

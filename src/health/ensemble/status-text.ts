@@ -88,7 +88,6 @@ function formatMembers(
   return verdict.tone === 'good' ? [...members, attention] : [attention, ...members];
 }
 
-/** Earlier plugins insert their own section before the line that starts with "Next step", so that line has no color. */
 export function formatNextStep({ next, completeCommand }: StatusView, width: number): string[] {
   if (next === undefined) return [];
   return [

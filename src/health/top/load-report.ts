@@ -21,7 +21,7 @@ const MemberLoadSchema = v.object({
   problem: v.nullable(v.string()),
   requestsPerSecond: v.number(),
   sessions: v.array(SessionLoadSchema),
-  /** Includes sessions that have ended again, and those that have moved here. Earlier versions do not count them. */
+  /** Includes sessions that have ended again, and those that have moved here. */
   newSessions: v.optional(v.array(v.object({ address: v.string(), perSecond: v.number() }))),
 });
 
@@ -30,8 +30,7 @@ const WRITE_RATES = { writesPerSecond: v.number(), bytesPerSecond: v.number() };
 /** The writes of the whole ensemble, which every member logs. Each changed znode counts as one write. */
 const WriteLoadSchema = v.object({
   ...WRITE_RATES,
-  /** Absent in earlier versions. */
-  newSessionsPerSecond: v.optional(v.number()),
+  newSessionsPerSecond: v.number(),
   /** A path that ends in `/*` stands for the descendants that are not listed separately. */
   paths: v.array(v.object({ path: v.string(), ...WRITE_RATES })),
   sessions: v.array(v.object({ session: v.string(), ...WRITE_RATES })),

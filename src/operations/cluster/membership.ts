@@ -10,7 +10,7 @@ import { type Ensemble, listRunningPods } from './select-ensemble.ts';
 
 type FieldsOf<Printed> = { readonly [Key in keyof Printed]?: v.GenericSchema };
 
-/** The part of `status --output json` that the plugin reads. The pod may run an earlier version. */
+/** The part of `status --output json` that the plugin reads. The pod may run another version. */
 const StatusOutputSchema = v.object({
   quorum: v.object({ exists: v.boolean() }),
   members: v.array(

@@ -187,7 +187,7 @@ async function printStatus(
   return ExitCode.noAnswer;
 }
 
-/** Earlier images would reject a flag, but they ignore a variable (src/health/ensemble/pod-states.ts). */
+/** Tells the member what only Kubernetes knows (src/health/ensemble/pod-states.ts). */
 function formatVariables(
   { targetFlags, screen }: Session,
   { statefulSet, others, isComplete }: Ensemble & { readonly isComplete: boolean },
@@ -231,9 +231,6 @@ async function queryFirstMember(
 
 function insertBeforeNextStep(output: string, section: string): string {
   const parts = parseJson(output);
-  // Earlier images print only text, which ends with the next step.
-  const [text, nextStep] = v.is(PartsSchema, parts)
-    ? [parts.text, parts.nextStep]
-    : output.split(/\n\n(?=Next step)/);
-  return [text?.trimEnd(), section, nextStep?.trimEnd()].filter(Boolean).join('\n\n');
+  const { text, nextStep } = v.is(PartsSchema, parts) ? parts : { text: output, nextStep: '' };
+  return [text.trimEnd(), section, nextStep.trimEnd()].filter(Boolean).join('\n\n');
 }

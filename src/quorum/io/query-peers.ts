@@ -126,7 +126,7 @@ function explainMissingMemberStatus({ waiting, state }: Status['entrypoint']): s
   if (waiting !== undefined) return `has not started ZooKeeper (${waiting.for})`;
   if (state === 'preparing') return 'is starting, and has not read its volume yet';
   if (state === 'stopping' || state === 'stopped') return 'is stopping';
-  return 'runs an older zk-entrypoint version that does not report the data on its volume';
+  return 'does not report the data on its volume';
 }
 
 /** Explains why a supervisor reported no status, as text that follows the host name of the peer. */

@@ -32,8 +32,7 @@ export type ReconfigReadiness = 'later' | 'soon' | 'now';
  */
 function getReconfigReadiness({ status, committed }: Peer): ReconfigReadiness | undefined {
   if (status?.changes === 'never') return undefined;
-  // An older zk-entrypoint version supports dynamic membership but does not report the `changes` field. A
-  // peer with that version can take part in a reconfig if it has a committed configuration.
+  // A server of another image has no status, and can take part in a reconfig if it has a committed configuration.
   return status?.changes ?? (committed && 'now');
 }
 

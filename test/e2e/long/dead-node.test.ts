@@ -35,11 +35,7 @@ import {
 } from '../../support/local-ensemble/member-actions.ts';
 import type { NetworkedEnsemble } from '../../support/local-ensemble/networked.ts';
 import { mountSecret, TestCertificateAuthority } from '../../support/mounted-secret.ts';
-import {
-  createEarlierEntrypointLaunch,
-  createEntrypointLaunch,
-  waitForServingMembers,
-} from '../../support/real-members.ts';
+import { createEntrypointLaunch, waitForServingMembers } from '../../support/real-members.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
 const describeWatch = describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter);
@@ -206,9 +202,9 @@ describeWatch('the watch for dead nodes', () => {
   });
 
   it('does not leave a leader early that keeps no lease', async () => {
-    const earlier = createEarlierEntrypointLaunch('945e3505', PATIENT_SETTINGS);
+    const plain = createEntrypointLaunch({ ...PATIENT_SETTINGS, ZK_EXTENSION: 'false' });
     const current = createEntrypointLaunch(PATIENT_SETTINGS);
-    const ensemble = await startForTest(3, (spec) => (spec.id === 3 ? earlier : current)(spec));
+    const ensemble = await startForTest(3, (spec) => (spec.id === 3 ? plain : current)(spec));
     // The highest id wins an election among members with the same data.
     for (let leader = await ensemble.leader(); leader.id !== 3; leader = await ensemble.leader()) {
       await cutPower(leader);

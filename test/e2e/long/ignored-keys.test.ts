@@ -19,6 +19,7 @@ import {
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE } from '../../support/releases.ts';
 
 async function closeSessionWithEphemerals(member: LocalMember): Promise<void> {
   const session = await openMemberSession(member);
@@ -29,7 +30,7 @@ async function closeSessionWithEphemerals(member: LocalMember): Promise<void> {
 it
   .runIf(isKeySupportedBy(getTestZooKeeperVersion(), 'serializeLastProcessedZxid.enabled'))
   .each(['digest.enabled', 'closeSessionTxn.enabled', 'serializeLastProcessedZxid.enabled'])(
-  'an ensemble with %s=false is upgraded and rolled back, with snapshots sent between the releases',
+  'its volumes open with %s=false, and survive a rollback to the latest release, with snapshots sent between the two',
   async (key) => {
     buildTestExtension();
     const env = { ZK_EXTRA_CONFIG: `${key}=false` };
@@ -39,7 +40,12 @@ it
     const [first, ...others] = members;
     await write(first, '/kept', 'data');
 
-    for (const launch of [current, earlier]) {
+    await closeSessionWithEphemerals(first);
+    await stop(...members);
+    for (const member of members) member.start({ launch: current });
+    await waitForServingMembers(...members);
+
+    for (const launch of [createEarlierEntrypointLaunch(LATEST_RELEASE, env), current]) {
       await expectNoLostWritesDuring(members, async () => {
         await stop(first);
         wipeMemberVolume(first);

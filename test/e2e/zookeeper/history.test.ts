@@ -231,24 +231,12 @@ if (isLongTestRun)
     expect(await read(first, '/old')).toBe('kept');
   });
 
-it('volumes get an identity during a rolling upgrade, and keep it through a rollback', async () => {
-  const [earlier, current] = [createEarlierEntrypointLaunch('46140bbc'), createEntrypointLaunch()];
-  const members = await startWithOldData(earlier);
-  const [first, second, third] = members;
-  for (const member of members) await restartMemberAndWait(member, { launch: current });
-  const history = await waitForHistory(...members);
-  expect(history.origin).toBe('existing');
-
-  // The earlier version replaces two volumes, so only the first member still knows the identity.
-  await restartMemberAndWait(first, { launch: earlier });
-  for (const member of [second, third]) {
-    await stop(member);
-    wipeMemberVolume(member);
-    member.start({ launch: earlier });
-    await waitForServingMembers(...members);
-  }
-  for (const member of members.toReversed()) await restartMemberAndWait(member, { launch: current });
-  expect(await waitForHistory(...members)).toEqual(history);
+it('the volumes of a release without history ids get one', async () => {
+  const members = await startWithOldData(createEarlierEntrypointLaunch('46140bbc'));
+  await stop(...members);
+  for (const member of members) member.start({ launch: createEntrypointLaunch() });
+  await waitForServingMembers(...members);
+  expect((await waitForHistory(...members)).origin).toBe('existing');
   for (const member of members) expect(await read(member, '/old')).toBe('kept');
 });
 

@@ -53,5 +53,7 @@ it.skipIf(!supportsDynamicMembership()).each(isLongTestRun ? ['false', 'true'] :
       start(four, 5);
       await waitForVoters([1, 2, 3, 4, 5], four);
     });
+    const logs = [two, three, five].map((member) => member.readLog()).join();
+    expect(logs).toMatch(/member 4 \S+ was added as an observer/);
   },
 );

@@ -22,11 +22,9 @@ import {
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE } from '../../support/releases.ts';
 import { runSystemCommand } from '../../torture/machine/command.ts';
 import { Volume } from '../../torture/machine/volume.ts';
-
-/** The last release that left the purge to ZooKeeper. */
-const EARLIER_RELEASE = 'dbce96a9';
 
 /** Newest first. */
 function listSnapshots({ directory }: LocalMember): string[] {
@@ -151,7 +149,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'digestsInFiles'))('a leade
     expect(listSnapshots(member)).toContain(snapshots[3]);
 
     await stop(member);
-    member.start({ launch: createEarlierEntrypointLaunch(EARLIER_RELEASE, variables) });
+    member.start({ launch: createEarlierEntrypointLaunch(LATEST_RELEASE, variables) });
     await waitForServingMembers(member);
     expect(await read(member, '/data')).toBe('acknowledged');
     await stop(member);

@@ -61,8 +61,9 @@ describe('a standalone server', () => {
   it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
     '`mntr` and /metrics name a znode only with ZK_NAMESPACE_METRICS=true',
     async () => {
+      await write(member, '/customer-a', 'data');
       const findNames = async () => {
-        await write(member, '/customer-a', 'data');
+        await read(member, '/customer-a');
         const { host, port, healthPort } = member;
         const mntr = await sendFourLetterCommand({
           host,

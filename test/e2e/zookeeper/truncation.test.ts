@@ -23,11 +23,10 @@ import {
   restartMemberAndWait,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE } from '../../support/releases.ts';
 
 /** The expiry of a session would be a write, after which the leader sends a snapshot instead of a TRUNC. */
 const LONG_SESSIONS = { ZK_MIN_SESSION_TIMEOUT: '600000', ZK_MAX_SESSION_TIMEOUT: '600000' };
-/** The last release that truncated only the log. */
-const EARLIER_RELEASE = '4179c161';
 
 function listSnapshotsWithDiscardedWrite(member: LocalMember): string[] {
   return listMemberSnapshots(member).filter(
@@ -100,7 +99,7 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
 
     await stop(old);
     expect(await old.run(['check'])).toMatchObject({ exitCode: 0 });
-    const earlierLaunch = createEarlierEntrypointLaunch(EARLIER_RELEASE, LONG_SESSIONS);
+    const earlierLaunch = createEarlierEntrypointLaunch(LATEST_RELEASE, LONG_SESSIONS);
     old.start({
       launch(spec) {
         const { file, args, env } = earlierLaunch(spec);

@@ -130,7 +130,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     release: [''],
     hold: ['--reason a-look --without-quorum'],
     backup: [`--to ${directory}/zk.tar`, `--list ${directory}/zk.tar`],
-    'backup-step': ['ping'],
+    'backup-step': ['record --taken 2026-01-31T03:00:00Z'],
     restore: [`${directory}/zk.tar`],
     recover: ['--members zk1 --exec false'],
     'restore-step': ['report', 'report --undo', 'wants-upload'],

@@ -198,7 +198,6 @@ describe('the status command when the client ports are unreachable', () => {
 
   it.each<[string, Record<number, PeerReport | undefined>, number, number]>([
     ['all', {}, 3, 0],
-    ['all, including one with the shorter report of an older version', { 2: { survey: undefined } }, 3, 0],
     ['two, because the third supervisor is down', { 3: undefined }, 2, 1],
     [
       'two, because the third report is invalid',

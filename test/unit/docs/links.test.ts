@@ -82,7 +82,9 @@ describe('documentation links', () => {
     "the pages and sections that the latest release links to still exist, because the links are in users' logs",
     () => {
       const search = ['grep', '-I', '-h', '--no-color', '-F', '-e', '.md'];
-      const links = findDocsLinks(runGit(...search, LATEST_RELEASE, '--', ...SHIPPED_DIRECTORIES).stdout);
+      const links = findDocsLinks(
+        runGit(...search, LATEST_RELEASE, '--', ...SHIPPED_DIRECTORIES, ':!*.md').stdout,
+      );
       expect(links).toContain('docs/authentication.md#rotate-a-password');
       expect(findBroken(links)).toEqual([]);
     },

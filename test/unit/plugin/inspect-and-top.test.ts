@@ -14,7 +14,7 @@ function measureIn(pod: string) {
     isNew: false,
   };
   const members = [{ member: 'a host name', problem: null, requestsPerSecond: 100, sessions: [session] }];
-  const writes = { writesPerSecond: 5, bytesPerSecond: 0, paths: [], sessions: [] };
+  const writes = { writesPerSecond: 5, bytesPerSecond: 0, newSessionsPerSecond: 0, paths: [], sessions: [] };
   return answerWith(JSON.stringify({ time: 'now', intervalMs: 3_000, members, writes }));
 }
 

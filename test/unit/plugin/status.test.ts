@@ -49,7 +49,10 @@ it('describes each affected pod before the next step, and tells the member the c
     message: 'Low on disk. ',
   };
   cluster.objects.push({ kind: 'Event', metadata: { name: 'event' }, ...eviction });
-  cluster.answer = () => ({ ...failWith(1, ''), stdout: 'Degraded\n\nNext step\n  kubectl logs zk-0\n' });
+  cluster.answer = () => ({
+    ...failWith(1, ''),
+    stdout: JSON.stringify({ text: 'Degraded', nextStep: 'Next step\n  kubectl logs zk-0' }),
+  });
   const { exitCode, output } = await cluster.run('status');
   expect([exitCode, ...output.split('\n')]).toEqual([
     1,

@@ -80,7 +80,7 @@ describe('whether a member with data waits for another history', () => {
       [peer(2, proposed('b'), 'leader'), peer(3, NONE, 'follower')],
     ],
     ['its own identity is provisional', false, proposed('a'), [peer(2, B, 'leader')]],
-    ['the peers run an earlier version', false, A, serving({})],
+    ['the peers report no history', false, A, serving({})],
     ['only an observer differs', false, A, [peer(101, B)]],
     [
       'a reused host leads another ensemble',

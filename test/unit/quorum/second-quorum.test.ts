@@ -52,11 +52,6 @@ it.each<[string, boolean, Peer[], number?]>([
   ['that leader is no longer configured', false, [ally], 1],
   ['its own quorum runs', false, [leader, peer(3, OWN, 'follower')], 1],
   ['its own quorum waits for its restart', false, [leader, peer(3, { ...OWN, hasServed: true }, 'electing')]],
-  [
-    'that quorum runs an earlier version',
-    false,
-    [leader, peer(3, { ...OWN, hasServed: undefined }, 'electing')],
-  ],
   ['a peer is merely down', false, [down(1), ally]],
   ['its own history was scaled down to one voter', false, [peer(1, { ...OWN, voters: [1] }, 'leader'), ally]],
   ['a reused host follows elsewhere', false, [peer(1, { ...NEWER, voters: [1, 2, 3] }, 'follower'), ally]],

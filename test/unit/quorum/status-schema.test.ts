@@ -32,7 +32,7 @@ describe('parsing the /status response of a peer', () => {
 
   it.each<[string, unknown]>([
     ['null', null],
-    ['a plain string, as in older versions', 'this member waits'],
+    ['a plain string', 'this member waits'],
     ['missing its remedy', { ...WAITING, remedy: undefined }],
     ['text with a terminal escape sequence', { ...WAITING, for: 'x\u001b[2J' }],
     ['text with a line break', { ...WAITING, remedy: 'x\nINFO all is well' }],

@@ -81,7 +81,7 @@ export async function leaveStaticListOnRequest(
   }
 }
 
-/** Looks for a member that waits to join. Earlier versions do not name themselves, so the Service is searched as well. */
+/** Looks for a member that waits to join. A proxy can hide the requester's address, so the Service is searched as well. */
 async function isNewMemberWaiting(
   member: MemberDescription,
   requester: ReconfigRequester | undefined,

@@ -80,12 +80,12 @@ describe('querying the status of another member', () => {
       { status: { id: 2 }, committed: undefined },
     ],
     [
-      'explains that a peer sent no member status because it runs an older zk-entrypoint',
+      'explains that a peer sent no member status',
       {},
-      { status: undefined, noStatusReason: /^runs an older zk-entrypoint version / },
+      { status: undefined, noStatusReason: /^does not report the data / },
     ],
     [
-      'does not take a peer that is still starting for an older version',
+      'explains that a peer is still starting',
       { entrypoint: { state: 'preparing' } },
       { status: undefined, noStatusReason: /^is starting/ },
     ],

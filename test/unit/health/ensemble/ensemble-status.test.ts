@@ -254,11 +254,4 @@ describe('the number of failures that the ensemble tolerates', () => {
       expect(membership).toMatchObject({ joining: ['zk-3', 'zk-4'], survivesThen });
     },
   );
-
-  it('joining observers do not raise the predicted number of tolerated failures, even if they are too old to report their future role', () => {
-    expect(compareMembership('1 2 3 101 102 103')).toMatchObject({
-      joining: ['zk-101', 'zk-102'],
-      survivesThen: 1,
-    });
-  });
 });

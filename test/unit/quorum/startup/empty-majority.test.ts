@@ -12,7 +12,7 @@ const PEERS = {
   pending: (id: number) => createPeer(id, { waiting: true, emptyVote: 'pending' }),
   voting: (id: number) => createPeer(id, { waiting: false, emptyVote: 'yes' }),
   joining: (id: number) => createPeer(id, { waiting: false, emptyVote: 'no' }),
-  'started by an earlier version': (id: number) => createPeer(id, { waiting: false }),
+  'started without reporting its vote': (id: number) => createPeer(id, { waiting: false }),
 } satisfies Record<string, (id: number) => Peer>;
 
 it.each<[(keyof typeof PEERS | 'self')[], string[], string]>([
@@ -20,7 +20,7 @@ it.each<[(keyof typeof PEERS | 'self')[], string[], string]>([
   [['data', 'self', 'down'], [], 'allow'],
   [['data', 'self', 'joining'], [], 'allow'],
   [['data', 'self', 'voting'], [], 'refuse'],
-  [['down', 'self', 'started by an earlier version'], [], 'refuse'],
+  [['down', 'self', 'started without reporting its vote'], [], 'refuse'],
   [['down', 'self', 'slow'], [], 'refuse'],
   [['down', 'self', 'no status'], [], 'refuse'],
   [['down', 'self', 'pending'], [], 'retry'],

@@ -72,7 +72,7 @@ it('if ZooKeeper has not written its current dynamic configuration to disk, the 
   const membership = readStoredDynamicConfig({ dataDir });
   expect(membership.kind === 'committed' && listConfigVoterIds(membership.configuration)).toEqual([1, 2, 3]);
   expect(readFileSync(join(dataDir, 'conf', 'heard.3c0000018a'), 'utf8')).toBe(
-    `${[1, 2, 3].map(formatServer).join('\n').replaceAll(';0.0.0.0:', ';')}\n`,
+    `${[1, 2, 3].map(formatServer).join('\n').replaceAll(';0.0.0.0:2181', '')}\n`,
   );
 });
 

@@ -20,7 +20,7 @@ import { createMember, createObservation, createVolume, DATA_FILES } from '../me
 type PeerState =
   | 'unresolved'
   | 'unreachable'
-  | 'older version'
+  | 'no status'
   | 'empty'
   | 'decided'
   | 'electing without status'
@@ -35,8 +35,7 @@ function createResponse({ ensembleName, voters }: MemberDescription, id: number,
     const host = `zk-${id - 1}.zk-hs.default.svc.cluster.local`;
     return { ...peer, member: { ...peer.member, host }, noStatusReason: NAME_DOES_NOT_RESOLVE };
   }
-  // An older version of zk-entrypoint does not report the state of its volume.
-  if (peerState === 'unreachable' || peerState === 'older version') return createPeer(id);
+  if (peerState === 'unreachable' || peerState === 'no status') return createPeer(id);
   const status = { ensemble: ensembleName.name, domain: ensembleName.domain, servers: [], voters };
   if (peerState === 'empty') return createPeer(id, status);
   if (peerState === 'decided') return createPeer(id, { ...status, emptyVote: 'yes' });
@@ -216,7 +215,7 @@ describe('the startup check that decides whether a member may vote', () => {
   });
 
   it('a member without data does not create a new ensemble if one of its peers does not report whether it has data', async () => {
-    const { outcome, waits } = await start([NO_FILES], { peerStates: [['older version', 'empty']] });
+    const { outcome, waits } = await start([NO_FILES], { peerStates: [['no status', 'empty']] });
     expect(outcome).toBeUndefined();
     expect(waits[0]?.message).toContain('zk-1');
   });
