@@ -31,10 +31,10 @@ commonAnnotations: {}
 # Additional objects to deploy, evaluated as templates.
 # schema: {items: {type: [object, string]}}
 extraDeploy: []
-# Whether Helm may list the Services, StatefulSets and ConfigMaps of the namespace, to notice another ensemble whose Service
-# would select these pods, and the ConfigMaps of earlier revisions. Set it to false if Helm's role has only `get`.
+# Whether Helm may list the StatefulSets and ConfigMaps of the namespace, to notice Bitnami's chart under another name, and the
+# ConfigMaps of earlier revisions. Set it to false if Helm's role has only `get`.
 listObjects: true
-# Confirms an upgrade that turns off TLS or SASL for clients, or no longer requires it. Without it, such an upgrade is refused.
+# Confirms an upgrade that drops TLS, SASL or a limit on who may connect. Without it, `safetyCheck` refuses such an upgrade.
 allowSecurityDowngrade: false
 
 ## Image
@@ -98,20 +98,24 @@ revisionHistoryLimit: null
 # Annotations for the StatefulSets only, evaluated as templates.
 # schema: {type: object, additionalProperties: {type: string}}
 statefulsetAnnotations: {}
+safetyCheck:
+  # Whether a Job compares each installation and upgrade with the running ensemble, and refuses one that would do harm. It also
+  # creates the members' password. Turn it off if the deployer may not create Roles. See "The safety check" in docs/operations.md.
+  enabled: true
 managedUpgrades:
-  # Recommended for production. Jobs check the new settings, and a controller replaces the pods one at a time while the others
-  # have a quorum. Members that are scaled away leave, as with `rbac.create`. See "Change the ensemble" in docs/operations.md.
-  enabled: false
+  # Whether a controller replaces the pods one at a time while the others have a quorum. Members that are scaled away leave, as
+  # with `rbac.create`. Turn it off if the deployer may not create Roles. See "Change the ensemble" in docs/operations.md.
+  enabled: true
   # Whether the settings are checked first, as with `upgradeCheck.enabled`. Turn it off for an upgrade, or a first sync of
   # Argo CD, that creates a Secret which the members mount.
   check: true
   # How long each pod may take to rejoin. Helm's `--timeout` (5m by default) must cover all pods.
   # schema: {pattern: "^[1-9][0-9]*(s|m|h)$"}
   timeout: 10m
-  # The full name of the image that checks a scale-down and replaces pods. The default is `image`. Set it if that image is
-  # older than managed upgrades.
+  # The full name of the image of the controller and of `safetyCheck`. The default is `image`. Set it if that image is older
+  # than the chart.
   image: ""
-  # Requests and limits of the controller and these Jobs, of `upgradeCheck` and of `helm test`.
+  # Requests and limits of the controller, of the Jobs of an upgrade and of `helm test`.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }
@@ -120,7 +124,7 @@ upgradeCheck:
   # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
   # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
   enabled: false
-  # Labels for the pods of this Job, of `managedUpgrades` and of `helm test`, which do not get the members' `podLabels`. They
+  # Labels for the pods of this Job, of `safetyCheck`, of `managedUpgrades` and of `helm test`, which do not get the members' `podLabels`. They
   # override the labels with which the chart turns off the sidecar of a service mesh.
   # schema: {type: object, additionalProperties: {type: string}}
   podLabels: {}
@@ -325,8 +329,8 @@ initContainers: []
 # schema: {items: {type: object, required: [name]}}
 sidecars: []
 serviceAccount:
-  # Whether to create a ServiceAccount. `rbac.create` also creates one, and so does `markDeadPods` unless `name` is set.
-  # Members call the API server only with those values or with `managedUpgrades.enabled`.
+  # Whether to create a ServiceAccount. `rbac.create` also creates one, and so do `managedUpgrades.enabled` and `markDeadPods`
+  # unless `name` is set. Members call the API server only with those values.
   create: false
   # The name of the ServiceAccount to create or use. The default is `<fullname>` if the chart creates it, and `default`
   # otherwise.
@@ -568,10 +572,10 @@ service:
 networkPolicy:
   # Whether to create a NetworkPolicy, which allows only members to connect to the quorum and election ports.
   enabled: true
-  # Whether the client ports are open to all sources. If false, only pods with the label `<fullname>-client: "true"` and
-  # those that `ingressNSMatchLabels` and `ingressNSPodMatchLabels` select may connect. With `auto`, a new installation admits
-  # only its own namespace to a port that needs no credentials. See "NetworkPolicies" in docs/security.md.
-  # schema: {type: [boolean, string], enum: [true, false, auto]}
+  # Who may connect to the client ports: everyone (`true`), the release's namespace (`namespace`), or pods with the label
+  # `<fullname>-client: "true"` and those that `ingressNSMatchLabels` and `ingressNSPodMatchLabels` select (`false`). With `auto`, a
+  # port admits everyone if it needs credentials, or if a Service is a LoadBalancer or NodePort, and otherwise only the namespace.
+  # schema: {type: [boolean, string], enum: [true, false, auto, namespace]}
   allowExternal: auto
   # Whether to allow all egress. If false, members may connect only to DNS and to each other.
   allowExternalEgress: true

@@ -58,7 +58,7 @@ allowAnonymousLogin has no effect, so anonymous clients are admitted. Set auth.c
 auth.client.required is false, so anonymous clients can read and write every znode that no ACL protects, and a new ensemble has no ACLs. Set it to true once all clients authenticate.
 {{- end }}
 
-{{- if and (not $policy.enabled) (eq (toString $policy.allowExternal) "false") }}
+{{- if and (not $policy.enabled) (has (toString $policy.allowExternal) (list "false" "namespace")) }}
 networkPolicy.allowExternal has no effect without networkPolicy.enabled, so every pod can connect.
 {{- end }}
 {{- if and (not $policy.enabled) (eq (toString $policy.allowExternalEgress) "false") }}
@@ -116,31 +116,17 @@ tls.certManager.clients keeps nobody out, because tls.client.auth is {{ $tls.aut
 {{- if has (dict "name" "ZK_CLIENT_TLS" "value" "tls") .Values.extraEnvVars }}true{{ end }}
 {{- end }}
 
-{{- /* The client ports that admit only the release's namespace, separated by spaces. A port that is open may have clients
-       elsewhere, so this applies only to a new ensemble, and to a port that the live policy does not open to others. */}}
-{{- define "zk-entrypoint.namespaceOnlyPorts" -}}
+{{- /* Whom the NetworkPolicy admits to each client port, as JSON: `everyone`, the release's `namespace`, or `labeled` pods. */}}
+{{- define "zk-entrypoint.clientSources" -}}
 {{- $values := .Values }}
-{{- $name := include "zookeeper.fullname" . }}
-{{- $namespace := .Release.Namespace }}
 {{- $types := list $values.service.type (include "zk-entrypoint.memberServiceType" .) }}
 {{- $isExposed := or (has "LoadBalancer" $types) (has "NodePort" $types) }}
 {{- $needsLogin := and $values.auth.client.enabled $values.auth.client.required }}
-{{- if and $values.networkPolicy.enabled (eq (toString $values.networkPolicy.allowExternal) "auto") (not $isExposed) (not $needsLogin) }}
-{{- $hasPast := or $values.restore.from (lookup "apps/v1" "StatefulSet" $namespace $name) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name)) }}
-{{- $isNew := and .Release.IsInstall (include "zk-entrypoint.seesCluster" .) (not $hasPast) }}
-{{- /* The chart's own rule for a port precedes those of extraIngress. Other charts' policies have no port named health. */}}
-{{- $admitsOthers := dict }}
-{{- range $rule := dig "spec" "ingress" list (lookup "networking.k8s.io/v1" "NetworkPolicy" $namespace $name) }}
-{{- range $rule.ports }}
-{{- if not (hasKey $admitsOthers (toString .port)) }}
-{{- $_ := set $admitsOthers (toString .port) (ne (toJson $rule.from) `[{"podSelector":{}}]`) }}
+{{- $sources := dict }}
+{{- range $port := list (and (not $values.service.disableBaseClientPort) "client") (and $values.tls.client.enabled "tls") | compact }}
+{{- $needsCredentials := or $needsLogin (and (eq $port "tls") (eq $values.tls.client.auth "need")) }}
+{{- $choices := dict "true" "everyone" "namespace" "namespace" "auto" (or $isExposed $needsCredentials | ternary "everyone" "namespace") }}
+{{- $_ := set $sources $port (get $choices (toString $values.networkPolicy.allowExternal) | default "labeled") }}
 {{- end }}
-{{- end }}
-{{- end }}
-{{- /* The clients of an open plaintext port must be able to move to TLS. */}}
-{{- if or $isNew (and (hasKey $admitsOthers "health") (not $admitsOthers.client)) }}
-{{- $tls := $values.tls.client }}
-{{- list (and (not $values.service.disableBaseClientPort) "client") (and $tls.enabled (ne $tls.auth "need") (not $admitsOthers.tls) "tls") | compact | join " " }}
-{{- end }}
-{{- end }}
+{{- toJson $sources }}
 {{- end }}

@@ -1,5 +1,4 @@
-{{- /* Helpers for backup.yaml. They must tolerate missing values, because `helm upgrade --reuse-values` from an earlier chart
-       version does not add new defaults. */}}
+{{- /* Helpers for backup.yaml. */}}
 
 {{- define "zk-entrypoint.backupName" -}}
 {{ include "zookeeper.fullname" . }}-backup
@@ -27,30 +26,9 @@
 {{- $values.backup.storageClass }}
 {{- else if not .live }}
 {{- $values.global.defaultStorageClass | default $values.global.storageClass | default "" }}
-{{- else if not (or (dig "metadata" "annotations" "zk-entrypoint/default-storage-class" "" .live) (include "zk-entrypoint.omittedStorageClass" .)) }}
+{{- else if not (dig "metadata" "annotations" "zk-entrypoint/default-storage-class" "" .live) }}
 {{- hasKey .live.spec "storageClassName" | ternary (.live.spec.storageClassName | default "-") "" }}
 {{- end }}
-{{- end }}
-
-{{- /* Returns `true` if the current revision certainly has no class for a PVC without that annotation. Charts up to 91aa2b48 left
-       a default class out when they created the PVC, and rendered it in every later revision. Arguments: as above. */}}
-{{- define "zk-entrypoint.omittedStorageClass" -}}
-{{- $isApplied := false }}
-{{- $hasOwner := false }}
-{{- range .live.metadata.managedFields }}
-{{- $fields := dig "fieldsV1" "f:spec" dict . }}
-{{- $isApplied = or $isApplied (and (eq .operation "Apply") (hasKey $fields "f:accessModes")) }}
-{{- $hasOwner = or $hasOwner (hasKey $fields "f:storageClassName") }}
-{{- end }}
-{{- /* Only server-side apply records an owner for a field that already had the value. Without it, the first revision must have
-       created the PVC. One that an earlier release has left behind is older than the job's account. */}}
-{{- $isFromFirstRevision := false }}
-{{- if eq .root.Release.Revision 2 }}
-{{- with lookup "v1" "ServiceAccount" .root.Release.Namespace .live.metadata.name }}
-{{- $isFromFirstRevision = le .metadata.creationTimestamp $.live.metadata.creationTimestamp }}
-{{- end }}
-{{- end }}
-{{- if and (not $hasOwner) (or $isApplied $isFromFirstRevision) }}true{{ end }}
 {{- end }}
 
 {{- define "zk-entrypoint.backupImage" -}}

@@ -32,6 +32,11 @@ spec:
       {{- toYaml $labels | nindent 6 }}
   template:
     {{- include "zk-entrypoint.upgradePod" (dict "root" .root "labels" $labels "spec" (include "zk-entrypoint.controllerPodSpec" .)) | nindent 4 }}
+---
+{{- /* Helm waits for the controller before it runs the hooks of a parent chart. */}}
+{{ include "zk-entrypoint.upgradeJob" (dict
+  "root" .root "name" (print $set "-upgrade") "account" $name "component" "rollout" "step" "wait-for-controller"
+  "hook" "post-install,post-upgrade" "weight" -999 "deadline" (add 60 (include "zk-entrypoint.rollOutSeconds" .root))) }}
 {{- end }}
 
 {{- define "zk-entrypoint.controllerPodSpec" }}

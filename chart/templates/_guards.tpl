@@ -11,7 +11,7 @@
 {{- $problems = append $problems (printf "image.repository is %s, but this chart needs a zk-entrypoint image: remove image.registry, image.repository and image.tag, or point them to a zk-entrypoint image" $values.image.repository) }}
 {{- end }}
 {{- $hasBackupJobs := or $backup.enabled $values.restore.from }}
-{{- $resources := dict "managedUpgrades.resources" (and (or $values.managedUpgrades.enabled $values.upgradeCheck.enabled) $values.managedUpgrades.resources) "backup.resources" (and $hasBackupJobs $backup.resources) }}
+{{- $resources := dict "managedUpgrades.resources" (and (or $values.managedUpgrades.enabled $values.safetyCheck.enabled $values.upgradeCheck.enabled) $values.managedUpgrades.resources) "backup.resources" (and $hasBackupJobs $backup.resources) }}
 {{- range $path, $given := dict "resources" $values.resources "observers.resources" (and $values.observers.replicaCount $values.observers.resources) }}
 {{- $_ := set $resources $path (include "zk-entrypoint.resources" (dict "root" $ "resources" $given) | fromYaml) }}
 {{- end }}
@@ -150,21 +150,8 @@
 {{- if and $values.networkPolicy.extraEgress (or (not $values.networkPolicy.enabled) $values.networkPolicy.allowExternalEgress) }}
 {{- $problems = append $problems "networkPolicy.extraEgress has no effect without networkPolicy.allowExternalEgress: false" }}
 {{- end }}
-{{- if .Release.IsInstall }}
-{{- with include "zk-entrypoint.describeForeignService" . }}
-{{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set %[2]snameOverride=%[3]s-helm,%[2]sfullnameOverride=%[4]s" . (include "zk-entrypoint.valuePrefix" $) $.Chart.Name (include "zookeeper.fullname" $)) }}
-{{- end }}
-{{- end }}
-{{- $problems = append $problems (include "zk-entrypoint.describeQuorumSecretChange" .) | compact }}
 {{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
 {{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
-{{- else }}
-{{- $problems = append $problems (include "zk-entrypoint.describeRename" .) }}
-{{- $problems = append $problems (include "zk-entrypoint.describeDowngrade" .) }}
-{{- $name := include "zookeeper.fullname" . }}
-{{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
-{{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}
-{{- end }}
 {{- end }}
 {{- $problems = compact $problems }}
 {{- if $problems }}
@@ -184,7 +171,7 @@ image.repository, image.tag and image.digest make {{ $image }}, which is not a v
 {{- $cause := ternary "image.tag has a digest" "image.repository and image.tag form a digest" (contains "@" (toString $values.image.tag)) }}
 {{ ternary $cause "image.digest is set" (empty $values.image.digest) }}, so the image of the backup job cannot be derived from it: set backup.image
 {{- end }}
-{{- range $key, $isUsed := dict "backup" $hasBackupJobs "managedUpgrades" $values.managedUpgrades.enabled }}
+{{- range $key, $isUsed := dict "backup" $hasBackupJobs "managedUpgrades" (or $values.managedUpgrades.enabled $values.safetyCheck.enabled) }}
 {{- $given := (get $values $key).image }}
 {{- if and $isUsed (include "zk-entrypoint.hasInvalidDigest" $given) }}
 {{ $key }}.image is {{ $given }}, which is not a valid image: set {{ $key }}.image to NAME@sha256:HASH or NAME:TAG@sha256:HASH
@@ -204,24 +191,4 @@ image.repository, image.tag and image.digest make {{ $image }}, which is not a v
 {{- $hub := `((index\.|registry-1\.)?docker\.io/)` }}
 {{- $pattern := printf `^(%[1]s?((signoz|pravega|wurstmeister|debezium|31z4|library)/|confluentinc/cp-)|%[1]s)zookeeper[:@]` $hub }}
 {{- if or (contains "bitnami" (lower .Values.image.repository)) (regexMatch $pattern (include "zk-entrypoint.image" .)) }}true{{ end }}
-{{- end }}
-
-{{- define "zk-entrypoint.mayList" -}}
-{{- if .Values.listObjects }}true{{ end }}
-{{- end }}
-
-{{- /* Describes a Service of another ensemble that would also select the pods of this release, as those of the kustomize base do. */}}
-{{- define "zk-entrypoint.describeForeignService" -}}
-{{- $selector := dict "app.kubernetes.io/name" (.Values.nameOverride | default .Chart.Name) }}
-{{- $description := "" }}
-{{- range $service := (and .Values.listObjects (lookup "v1" "Service" .Release.Namespace "") | default dict).items }}
-{{- if and (not $description) (deepEqual (dig "spec" "selector" dict $service) $selector) }}
-{{- range (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items }}
-{{- if deepEqual (dig "spec" "selector" "matchLabels" dict .) $selector }}
-{{- $description = printf "the Service %s of the StatefulSet %s also selects the pods of this release, so its clients could reach the wrong ensemble" $service.metadata.name .metadata.name }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- $description }}
 {{- end }}

@@ -57,14 +57,8 @@ spec:
 {{- $_ := merge $metadata.podAnnotations $members.podAnnotations $members.commonAnnotations }}
 {{- end }}
 
-{{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) (include "zk-entrypoint.pullSecrets" $root | fromYaml) }}
-{{- /* A pod with a ServiceAccount of its own does not get the pull Secrets that are attached to the members' account. */}}
-{{- $account := include "zk-entrypoint.serviceAccountName" $root | default "default" }}
-{{- if and (not $spec.imagePullSecrets) $own.serviceAccountName (ne $own.serviceAccountName $account) }}
-{{- with (lookup "v1" "ServiceAccount" $root.Release.Namespace $account).imagePullSecrets }}
-{{- $_ := set $spec "imagePullSecrets" . }}
-{{- end }}
-{{- end }}
+{{- $pullSecrets := include "zk-entrypoint.pullSecrets" (dict "root" $root "account" $own.serviceAccountName) | fromYaml }}
+{{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) $pullSecrets }}
 {{- if $values.podSecurityContext.enabled }}
 {{- $_ := set $spec "securityContext" (include "zk-entrypoint.securityContext" (dict "root" $root "context" $values.podSecurityContext) | fromYaml) }}
 {{- end }}

@@ -35,13 +35,6 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
-{{- /* The labels of the `helm test` pod. They differ from the members' labels, so that no Service selects the pod. */}}
-{{- define "zk-entrypoint.sanityLabels" -}}
-app.kubernetes.io/name: {{ .Values.nameOverride | default .Chart.Name }}-sanity
-app.kubernetes.io/instance: {{ .Release.Name }}
-app.kubernetes.io/component: sanity
-{{- end }}
-
 {{- /* Converts a value to YAML and evaluates it as a template. Arguments: root, value. */}}
 {{- define "zk-entrypoint.renderValue" -}}
 {{- $text := ternary .value (toYaml .value) (kindIs "string" .value) }}
@@ -85,9 +78,21 @@ annotations:
 {{- end }}
 {{- end }}
 
+{{- /* The imagePullSecrets of a pod. A ServiceAccount that the chart creates lacks those that are attached to `default` or to the
+       members' account, so its pods name them. Arguments: root, account (that of the pod). */}}
 {{- define "zk-entrypoint.pullSecrets" -}}
+{{- $root := .root }}
+{{- $secrets := concat ($root.Values.global.imagePullSecrets | default list) $root.Values.image.pullSecrets }}
+{{- $members := include "zk-entrypoint.serviceAccountName" $root | default "default" }}
+{{- $sources := list (and (include "zk-entrypoint.createsServiceAccount" $root) "default") $members | compact | uniq }}
+{{- /* Kubernetes adds the Secrets of a pod's own account only if the pod names none. */}}
+{{- range and .account (not $secrets) $sources | default list }}
+{{- if or $secrets (ne . $.account) }}
+{{- $secrets = concat $secrets ((lookup "v1" "ServiceAccount" $root.Release.Namespace .).imagePullSecrets | default list) }}
+{{- end }}
+{{- end }}
 {{- $names := list }}
-{{- range concat (.Values.global.imagePullSecrets | default list) .Values.image.pullSecrets }}
+{{- range $secrets }}
 {{- $names = append $names (ternary . (get (ternary (dict) . (kindIs "string" .)) "name") (kindIs "string" .)) }}
 {{- end }}
 {{- with uniq $names }}
@@ -100,7 +105,9 @@ imagePullSecrets:
 
 {{- /* Returns `true` if the chart creates the members' ServiceAccount. */}}
 {{- define "zk-entrypoint.createsServiceAccount" -}}
-{{- if or .Values.serviceAccount.create .Values.rbac.create (and .Values.markDeadPods (not .Values.serviceAccount.name)) }}true{{ end }}
+{{- with .Values }}
+{{- if or .serviceAccount.create .rbac.create (and (or .managedUpgrades.enabled .markDeadPods) (not .serviceAccount.name)) }}true{{ end }}
+{{- end }}
 {{- end }}
 
 {{- define "zk-entrypoint.serviceAccountName" -}}

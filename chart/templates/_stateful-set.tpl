@@ -17,22 +17,15 @@
 {{- define "zk-entrypoint.statefulSet" -}}
 {{- $root := .root }}
 {{- $values := $root.Values }}
-{{- $strategy := ternary (dict "type" $values.updateStrategy) $values.updateStrategy (kindIs "string" $values.updateStrategy) }}
+{{- $strategy := include "zk-entrypoint.updateStrategy" $root | fromJson }}
 {{- $annotations := include "zk-entrypoint.renderValue" (dict "root" $root "value" $values.statefulsetAnnotations) | fromYaml }}
 {{- $_ := set $annotations "zk-entrypoint/immutable-values" (include "zk-entrypoint.immutableValues" $root) }}
-{{- $_ := mergeOverwrite $annotations (include "zk-entrypoint.caStepAnnotations" $root | fromYaml) }}
-{{- if ($values.managedUpgrades).enabled }}
+{{- range $side, $step := include "zk-entrypoint.caSteps" $root | fromJson }}
+{{- $_ := set $annotations (printf "zk-entrypoint/%s-ca-step" $side) $step }}
+{{- end }}
+{{- if $values.managedUpgrades.enabled }}
 {{- $strategy = dict "type" "OnDelete" }}
-{{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}
 {{- $_ := set $annotations "zk-entrypoint/checksum" .checksum }}
-{{- with include "zk-entrypoint.protections" $root }}
-{{- $_ := set $annotations "zk-entrypoint/protections" . }}
-{{- end }}
-{{- else }}
-{{- include "zk-entrypoint.checkScaledReplicas" . }}
-{{- if ne (toString ($strategy).type) "OnDelete" }}
-{{- include "zk-entrypoint.checkUnfinishedUpgrade" . }}
-{{- end }}
 {{- end }}
 {{- $selector := include "zk-entrypoint.selectorLabels" (dict "root" $root "component" .component) }}
 {{- $evaluated := dict }}
@@ -96,7 +89,7 @@ spec:
       {{- /* A revision without an account must remove this alias too, or the API server restores the name from it. */}}
       serviceAccount: {{ . }}
       {{- end }}
-      {{- with include "zk-entrypoint.pullSecrets" $root | trim }}
+      {{- with include "zk-entrypoint.pullSecrets" (dict "root" $root "account" (include "zk-entrypoint.serviceAccountName" $root)) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
       terminationGracePeriodSeconds: {{ int $values.terminationGracePeriodSeconds }}
@@ -214,27 +207,27 @@ spec:
         {{- end }}
       volumes:
         {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (include "zk-entrypoint.volumes" $root | fromYamlArray)) | nindent 8 }}
-  {{- with $values.persistence }}
-  {{- if and .enabled (not .existingClaim) }}
-  {{- $class := .storageClass | default ($values.global).defaultStorageClass | default ($values.global).storageClass }}
+  {{- $persistence := $values.persistence }}
+  {{- if and $persistence.enabled (not $persistence.existingClaim) }}
+  {{- $class := $persistence.storageClass | default $values.global.defaultStorageClass | default $values.global.storageClass }}
   volumeClaimTemplates:
     # The API server adds apiVersion and kind. Without them here, GitOps tools would report a permanent diff.
+    {{- range $name, $claim := dict "data" $persistence "data-log" $persistence.dataLogDir }}
+    {{- if .enabled }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
-        name: data
-        {{- with .labels }}
-        labels:
+        name: {{ $name }}
+        {{- range $field := list "labels" "annotations" }}
+        {{- with get $persistence $field }}
+        {{ $field }}:
           {{- toYaml . | nindent 10 }}
         {{- end }}
-        {{- with .annotations }}
-        annotations:
-          {{- toYaml . | nindent 10 }}
         {{- end }}
       spec:
         accessModes:
-          {{- toYaml .accessModes | nindent 10 }}
-        {{- with include "zk-entrypoint.storageClass" $class | trim }}
+          {{- toYaml $persistence.accessModes | nindent 10 }}
+        {{- with include "zk-entrypoint.storageClass" (.storageClass | default $class) | trim }}
         {{- . | nindent 8 }}
         {{- end }}
         resources:
@@ -244,33 +237,12 @@ spec:
         selector:
           {{- toYaml . | nindent 10 }}
         {{- end }}
-    {{- if .dataLogDir.enabled }}
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata:
-        name: data-log
-        {{- with .labels }}
-        labels:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-        {{- with .annotations }}
-        annotations:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-      spec:
-        accessModes:
-          {{- toYaml .accessModes | nindent 10 }}
-        {{- with include "zk-entrypoint.storageClass" (.dataLogDir.storageClass | default $class) | trim }}
-        {{- . | nindent 8 }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .dataLogDir.size }}
-        {{- with .dataLogDir.selector }}
-        selector:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
+    {{- end }}
     {{- end }}
   {{- end }}
-  {{- end }}
+{{- end }}
+
+{{- /* The value updateStrategy, which may also be only a type, as JSON. */}}
+{{- define "zk-entrypoint.updateStrategy" -}}
+{{- kindIs "string" .Values.updateStrategy | ternary (dict "type" .Values.updateStrategy) .Values.updateStrategy | toJson }}
 {{- end }}

@@ -4,8 +4,17 @@
 
 {{- /* The release's StatefulSet from Bitnami's chart, as JSON. It is empty if there is none. */}}
 {{- define "zk-entrypoint.findBitnamiStatefulSet" -}}
+{{- $candidates := list (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .)) | compact }}
+{{- if and (not $candidates) .Release.IsUpgrade .Values.listObjects }}
+{{- $labels := include "zk-entrypoint.releaseLabels" . | fromYaml }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if deepEqual $labels (pick (.metadata.labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance") }}
+{{- $candidates = append $candidates . }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $found := dict }}
-{{- range $set := include "zk-entrypoint.findStatefulSets" . | fromJsonArray }}
+{{- range $set := $candidates }}
 {{- $container := first $set.spec.template.spec.containers }}
 {{- range $container.volumeMounts }}
 {{- if and (eq .mountPath "/bitnami/zookeeper") (not (has "zk-entrypoint" ($container.command | default list))) }}
@@ -67,7 +76,7 @@
 {{- end }}
 {{- /* If serviceAccountName is removed, the API server restores it from the deprecated field serviceAccount. Helm would delete that
        ServiceAccount, and no pod could be created. */}}
-{{- if and (ne ($pod.serviceAccountName | default "default") "default") (not (include "zk-entrypoint.serviceAccountName" $root)) }}
+{{- if and (ne ($pod.serviceAccountName | default "default") "default") (not (or $values.serviceAccount.name $values.rbac.create $values.markDeadPods)) }}
 {{- $_ := set $needed "serviceAccount.create" true }}
 {{- end }}
 {{- /* The members may share a node. */}}
@@ -88,7 +97,21 @@
 {{- $_ := set $needed "metrics.ports" (list (int .)) }}
 {{- end }}
 {{- end }}
-{{- $missing := include "zk-entrypoint.findImmutableValues" . | fromYaml }}
+{{- /* Bitnami's chart has other defaults for these. The safety check compares the other immutable fields. */}}
+{{- range .live.spec.volumeClaimTemplates }}
+{{- $path := get (dict "data" "persistence" "data-log" "persistence.dataLogDir") .metadata.name }}
+{{- $given := (include "zk-entrypoint.valueAt" (dict "in" $values "path" (print $path ".size")) | fromJson).value }}
+{{- if and $path (ne (include "zk-entrypoint.quantity" $given) (include "zk-entrypoint.quantity" .spec.resources.requests.storage)) }}
+{{- $_ := set $needed (print $path ".size") .spec.resources.requests.storage }}
+{{- end }}
+{{- if eq .metadata.name "data-log" }}
+{{- $_ := set $needed "persistence.dataLogDir.enabled" true }}
+{{- end }}
+{{- end }}
+{{- if and $values.networkPolicy.enabled (eq (toString $values.networkPolicy.allowExternal) "auto") (contains "namespace" (include "zk-entrypoint.clientSources" $root)) }}
+{{- $_ := set $needed "networkPolicy.allowExternal" true }}
+{{- end }}
+{{- $missing := dict }}
 {{- range $path, $value := $needed }}
 {{- $given := include "zk-entrypoint.valueAt" (dict "in" $values "path" $path) | fromJson }}
 {{- if ne (toJson $value) (toJson $given.value) }}
@@ -117,7 +140,7 @@ the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed
 {{- end }}
   1. {{ if .hasProblems }}Correct the values above{{ if $missing }}, and add{{ end }}{{ else }}Add{{ end }}
 {{- if $missing }} these values, which the running members need:
-{{ toYaml $nested | nindent 7 }}
+{{ toYaml $nested | replace "allowExternal: true" "allowExternal: true # or `namespace`, if no other namespace has clients" | nindent 7 }}
 {{ else }}.
 {{- end }}
   2. Make sure that the nodes can pull {{ include "zk-entrypoint.image" .root }}, or set {{ include "zk-entrypoint.valuePrefix" .root }}image.registry.
@@ -125,7 +148,7 @@ the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed
   4. Wait until the ensemble is Healthy:
        kubectl -n {{ $namespace }} rollout status statefulset/{{ $name }}
        kubectl -n {{ $namespace }} exec {{ $name }}-0 -- zk-entrypoint status
-  5. Change replicaCount or enable managedUpgrades only in a later upgrade.
+  5. Remove managedUpgrades.enabled: false from your values, so that later upgrades check the quorum. Only then change replicaCount.
   See "From the Bitnami chart" in the chart's README.
 {{- end }}
 {{- end }}

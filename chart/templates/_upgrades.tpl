@@ -1,13 +1,15 @@
-{{- /* Helpers for upgradeCheck and managedUpgrades. */}}
+{{- /* Helpers for safetyCheck, upgradeCheck and managedUpgrades. */}}
 
 {{- /* Returns `true` if the members may read their StatefulSet, so that they leave the ensemble when they are scaled away. */}}
 {{- define "zk-entrypoint.leavesByItself" -}}
-{{- if or .Values.rbac.create (.Values.managedUpgrades).enabled }}true{{ end }}
+{{- if or .Values.rbac.create .Values.managedUpgrades.enabled }}true{{ end }}
 {{- end }}
 
-{{- /* Returns `true` if the new settings are checked before an upgrade. */}}
-{{- define "zk-entrypoint.checksUpgrades" -}}
-{{- if or .Values.upgradeCheck.enabled (and .Values.managedUpgrades.enabled .Values.managedUpgrades.check) }}true{{ end }}
+{{- /* The annotations of a hook. Arguments: hook, weight. */}}
+{{- define "zk-entrypoint.hookAnnotations" -}}
+helm.sh/hook: {{ .hook }}
+helm.sh/hook-weight: {{ quote .weight }}
+helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
 {{- /* Makes Helm print the log of a failed hook. Flux's helm-controller sets no HookOutputFunc, and would crash instead. */}}
@@ -81,15 +83,31 @@ subjects:
 {{- toJson $pods }}
 {{- end }}
 
-{{- /* Refuses to turn managedUpgrades off while pods are outdated, because a rolling update would replace them without a check.
-       Arguments: root, name. */}}
-{{- define "zk-entrypoint.checkUnfinishedUpgrade" -}}
-{{- if .root.Release.IsUpgrade }}
-{{- with lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name }}
-{{- $outdated := sub (int (dig "status" "replicas" 0 .)) (int (dig "status" "updatedReplicas" 0 .)) }}
-{{- if and (dig "metadata" "annotations" "zk-entrypoint/managed-upgrades" "" .) (gt $outdated 0) }}
-{{- fail (printf "the last managed upgrade of %s is not complete, and without managedUpgrades.enabled Kubernetes would replace its outdated pods without checking the quorum: complete or roll back that upgrade first, or add --set updateStrategy.type=OnDelete" $.name) }}
-{{- end }}
-{{- end }}
-{{- end }}
+{{- /* A Job that runs `upgrade-step` as a hook. Arguments: root, name, account, component, hook, weight, deadline, step, env. */}}
+{{- define "zk-entrypoint.upgradeJob" -}}
+{{- $set := include "zookeeper.fullname" .root }}
+{{- $labels := include "zk-entrypoint.jobLabels" . | fromYaml }}
+{{- /* `kubectl zk status` finds the Jobs by this label. On the pod of the waiting Job, it would match the controller's selector. */}}
+{{- $jobLabels := merge (dict "zk-upgrade-of" $set) $labels }}
+{{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" .root) "command" (list "zk-entrypoint" "upgrade-step" .step $set) }}
+{{- $spec := dict "serviceAccountName" .account "containers" (list (merge $container (pick . "env"))) }}
+{{- $annotations := merge (include "zk-entrypoint.hookAnnotations" . | fromYaml) (include "zk-entrypoint.hookLogAnnotations" .root | fromYaml) -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" .root "name" .name "labels" $jobLabels "annotations" $annotations) | trim | nindent 2 }}
+spec:
+  # A failed Job is kept for a day, because its log has the reason.
+  ttlSecondsAfterFinished: 86400
+  backoffLimit: 2
+  # A new pod continues after an eviction or SIGTERM (130), and after a reboot of the node (137, 255).
+  podFailurePolicy:
+    rules:
+      - { action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }
+      - { action: Ignore, onExitCodes: { operator: In, values: [130] } }
+      - { action: FailJob, onExitCodes: { operator: NotIn, values: [137, 255] } }
+  # A Job whose pod cannot start would otherwise never end.
+  activeDeadlineSeconds: {{ .deadline }}
+  template:
+    {{- include "zk-entrypoint.upgradePod" (dict "root" .root "labels" (eq .component "rollout" | ternary $labels $jobLabels) "spec" (toYaml $spec)) | nindent 4 }}
 {{- end }}

@@ -8,7 +8,7 @@
 {{- include "zk-entrypoint.fillDefaults" (dict "values" .Values "defaults" $defaults "prefix" "") }}
 {{- range $key := list "managedUpgrades" "backup" }}
 {{- with (get $.Values $key).resources }}
-{{- /* The limits are missing after `limits: null`, or with the reused values of an earlier chart. */}}
+{{- /* The limits are missing after `limits: null`. */}}
 {{- if and (eq $key "backup") (not (hasKey . "limits")) }}
 {{- $_ := set . "limits" (deepCopy $defaults.backup.resources.limits) }}
 {{- end }}

@@ -30,13 +30,8 @@ spec:
       activeDeadlineSeconds: 21600
       template:
         {{- include "zk-entrypoint.backupPod" (dict "root" . "action" "backup" "mountsClaim" $usesClaim) | trim | nindent 8 }}
-{{- $createsClaim := and $usesClaim (not $backup.existingClaim) }}
+{{- if and $usesClaim (not $backup.existingClaim) }}
 {{- $liveClaim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name }}
-{{- $annotations := dig "metadata" "annotations" dict $liveClaim }}
-{{- /* Earlier chart versions created the PVC without the annotation `helm.sh/resource-policy: keep`. Helm would delete such a
-       PVC in an upgrade that also switches to other storage. The PVC is therefore rendered once more, with the annotation. */}}
-{{- $isUnprotected := and (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) (not (get $annotations "helm.sh/resource-policy")) }}
-{{- if or $createsClaim $isUnprotected }}
 {{- $class := include "zk-entrypoint.backupStorageClass" (dict "root" . "live" $liveClaim) }}
 {{- $claimAnnotations := include "zk-entrypoint.keepAnnotations" . | fromYaml }}
 {{- if not $class }}
@@ -52,7 +47,7 @@ spec:
   {{- with include "zk-entrypoint.storageClass" $class | trim }}
   {{- . | nindent 2 }}
   {{- end }}
-  resources: { requests: { storage: {{ $createsClaim | ternary $backup.size (dig "spec" "resources" "requests" "storage" "" $liveClaim) }} } }
+  resources: { requests: { storage: {{ $backup.size }} } }
 ---
 # With volumeBindingMode WaitForFirstConsumer, the PVC is Pending until a pod mounts it, and `helm --wait` would time out.
 {{- include "zk-entrypoint.backupJob" (dict "root" . "action" "bind" "mountsClaim" true) }}

@@ -1,6 +1,6 @@
 {{- $_ := include "zk-entrypoint.prepareValues" . -}}
 # The members read only the server list and the restore settings from here, and have the rest in their pod template. The rest
-# is for `helm test`, and for the pods of earlier chart versions, which still read it during an upgrade.
+# is for `helm test` and the safety check.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -13,7 +13,7 @@ data:
 {{- $prefix := include "zookeeper.fullname" . }}
 {{- /* Before Helm 4.2, a rollback fails if the target lists an object that exists, but that the current revision does not list.
        With those versions, an upgrade therefore still lists the kept ConfigMaps. */}}
-{{- if and .Release.IsUpgrade (semverCompare "<4.2.0-0" .Capabilities.HelmVersion.Version) (include "zk-entrypoint.mayList" .) (or $configMaps (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-bootstrap" $prefix))) }}
+{{- if and .Release.IsUpgrade (semverCompare "<4.2.0-0" .Capabilities.HelmVersion.Version) .Values.listObjects (or $configMaps (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-bootstrap" $prefix))) }}
 {{- $pattern := printf "^%s-(config-[0-9a-f]{10}|bootstrap)$" (regexQuoteMeta $prefix) }}
 {{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
 {{- $isOwn := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name }}

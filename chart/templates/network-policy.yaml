@@ -1,73 +1,18 @@
 {{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if .Values.networkPolicy.enabled }}
-{{- $release := include "zk-entrypoint.releaseLabels" . }}
-{{- $namespaceOnly := include "zk-entrypoint.namespaceOnlyPorts" . | splitList " " | compact }}
-{{- $ports := list (and (not .Values.service.disableBaseClientPort) "client") (and .Values.tls.client.enabled "tls") | compact }}
+{{- $annotations := dict "zk-entrypoint/allow-external" (toString .Values.networkPolicy.allowExternal) }}
 # Members may connect to all ports of other members. Other pods may connect only to the client, health and metrics ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .)) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .) "annotations" $annotations) | trim | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
-      {{- $release | nindent 6 }}
+      {{- include "zk-entrypoint.releaseLabels" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    - from:
-        - podSelector:
-            matchLabels:
-              {{- $release | nindent 14 }}
-        - podSelector:
-            matchLabels:
-              {{- include "zk-entrypoint.sanityLabels" . | nindent 14 }}
-    - ports:
-        - { port: health }
-        {{- range .Values.metrics.ports }}
-        - { port: metrics-{{ int . }} }
-        {{- end }}
-      {{- if kindIs "slice" .Values.networkPolicy.healthFrom }}
-      from:
-        # The check before an upgrade asks the members. The controller and the other Jobs use exec.
-        - podSelector:
-            matchLabels:
-              {{- include "zk-entrypoint.jobLabels" (dict "root" . "component" "check") | nindent 14 }}
-        {{- with .Values.networkPolicy.healthFrom }}
-        {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 8 }}
-        {{- end }}
-      {{- end }}
-    {{- range $namespaceOnly }}
-    {{- $ports = without $ports . }}
-    - ports:
-        - { port: {{ . }} }
-      from:
-        - podSelector: {}
-    {{- end }}
-    {{- if $ports }}
-    - ports:
-        {{- range $ports }}
-        - { port: {{ . }} }
-        {{- end }}
-      {{- if not .Values.networkPolicy.allowExternal }}
-      from:
-        - podSelector:
-            matchLabels:
-              {{ include "zookeeper.fullname" . }}-client: "true"
-        {{- if or .Values.networkPolicy.ingressNSMatchLabels .Values.networkPolicy.ingressNSPodMatchLabels }}
-        - namespaceSelector:
-            matchLabels:
-              {{- toYaml .Values.networkPolicy.ingressNSMatchLabels | nindent 14 }}
-          {{- with .Values.networkPolicy.ingressNSPodMatchLabels }}
-          podSelector:
-            matchLabels:
-              {{- toYaml . | nindent 14 }}
-          {{- end }}
-        {{- end }}
-      {{- end }}
-    {{- end }}
-    {{- with .Values.networkPolicy.extraIngress }}
-    {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 4 }}
-    {{- end }}
+    {{- include "zk-entrypoint.ingressRules" . | nindent 4 }}
   egress:
     {{- if .Values.networkPolicy.allowExternalEgress }}
     - {}
@@ -75,7 +20,7 @@ spec:
     - to:
         - podSelector:
             matchLabels:
-              {{- $release | nindent 14 }}
+              {{- include "zk-entrypoint.releaseLabels" . | nindent 14 }}
     - ports:
         - { port: 53, protocol: UDP }
         - { port: 53, protocol: TCP }
@@ -84,6 +29,58 @@ spec:
     {{- end }}
     {{- end }}
 ---
-{{- $labels := include "zk-entrypoint.sanityLabels" . | fromYaml }}
+{{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "sanity") | fromYaml }}
 {{ include "zk-entrypoint.jobNetworkPolicy" (dict "root" . "name" (printf "%s-sanity" (include "zookeeper.fullname" .)) "labels" $labels) }}
+{{- end }}
+
+{{- define "zk-entrypoint.ingressRules" -}}
+{{- $policy := .Values.networkPolicy -}}
+- from:
+    - podSelector:
+        matchLabels:
+          {{- include "zk-entrypoint.releaseLabels" . | nindent 10 }}
+    - podSelector:
+        matchLabels:
+          {{- include "zk-entrypoint.jobLabels" (dict "root" . "component" "sanity") | nindent 10 }}
+- ports:
+    - { port: health }
+    {{- range .Values.metrics.ports }}
+    - { port: metrics-{{ int . }} }
+    {{- end }}
+  {{- if kindIs "slice" $policy.healthFrom }}
+  from:
+    # The check before an upgrade asks the members. The controller and the other Jobs use exec.
+    - podSelector:
+        matchLabels:
+          {{- include "zk-entrypoint.jobLabels" (dict "root" . "component" "check") | nindent 10 }}
+    {{- with $policy.healthFrom }}
+    {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 4 }}
+    {{- end }}
+  {{- end }}
+{{- range $port, $source := include "zk-entrypoint.clientSources" . | fromJson }}
+- ports:
+    - { port: {{ $port }} }
+  {{- if eq $source "namespace" }}
+  from:
+    - podSelector: {}
+  {{- else if eq $source "labeled" }}
+  from:
+    - podSelector:
+        matchLabels:
+          {{ include "zookeeper.fullname" $ }}-client: "true"
+    {{- if or $policy.ingressNSMatchLabels $policy.ingressNSPodMatchLabels }}
+    - namespaceSelector:
+        matchLabels:
+          {{- toYaml $policy.ingressNSMatchLabels | nindent 10 }}
+      {{- with $policy.ingressNSPodMatchLabels }}
+      podSelector:
+        matchLabels:
+          {{- toYaml . | nindent 10 }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- with $policy.extraIngress }}
+{{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 0 }}
+{{- end }}
 {{- end }}

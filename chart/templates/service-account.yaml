@@ -30,9 +30,8 @@ roleRef:
   kind: Role
   name: {{ include "zookeeper.fullname" . }}
 subjects:
-  {{- /* managedUpgrades leaves the members their account, because pull Secrets or a cloud identity may be attached to it. */}}
   - kind: ServiceAccount
-    name: {{ include "zk-entrypoint.serviceAccountName" . | default "default" }}
+    name: {{ include "zk-entrypoint.serviceAccountName" . }}
 {{- end }}
 {{- if .Values.markDeadPods }}
 {{- $name := printf "%s-mark-dead-pods" (include "zookeeper.fullname" .) }}

@@ -1,10 +1,11 @@
 {{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- $values := .Values }}
-{{- if include "zk-entrypoint.checksUpgrades" . }}
+{{- if or $values.upgradeCheck.enabled (and $values.managedUpgrades.enabled $values.managedUpgrades.check) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "check") | fromYaml }}
 {{- $_ := set $labels "zk-upgrade-of" $name }}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- /* It follows the safety check, whose messages name the values. */}}
+{{- $hook := include "zk-entrypoint.hookAnnotations" (dict "hook" "pre-upgrade" "weight" 1000) | fromYaml }}
 {{- $prerequisite := dict "root" . "name" (printf "%s-check" $name) "labels" $labels "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook) }}
 # The new settings. The check runs before the members' ConfigMaps are updated.
 apiVersion: v1

@@ -125,6 +125,8 @@ function createProbeCommand(name: 'live' | 'ready', summary: string) {
 }
 
 const UPGRADE_STEPS = [
+  'compare',
+  'compare-rollback',
   'check-size',
   'check-rollback',
   'watch-image',

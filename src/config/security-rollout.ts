@@ -42,7 +42,7 @@ export const SECURITY_ROLLOUTS = {
 type Rollout = keyof typeof SECURITY_ROLLOUTS;
 
 /** Derives this member's quorum TLS step and quorum SASL step from its zoo.cfg entries. */
-export function readSecuritySteps(entries: readonly ZooCfgEntry[]): ConfiguredSteps {
+export function readSecuritySteps(entries: readonly Pick<ZooCfgEntry, 'key' | 'value'>[]): ConfiguredSteps {
   const isEnabled = (key: string) =>
     entries.some((entry) => entry.key === key && entry.value.toLowerCase() === 'true');
   return { quorumTls: readTlsStep(isEnabled), quorumLogin: readSaslStep(isEnabled) };

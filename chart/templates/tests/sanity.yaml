@@ -1,6 +1,6 @@
 {{- $_ := include "zk-entrypoint.prepareValues" . }}
 {{- if include "zk-entrypoint.hasTest" . }}
-{{- $labels := include "zk-entrypoint.sanityLabels" . | fromYaml }}
+{{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "sanity") | fromYaml }}
 {{- $pod := include "zk-entrypoint.jobPod" (dict "root" . "labels" $labels "overrides" .Values.upgradeCheck "spec" (include "zk-entrypoint.sanityPodSpec" .)) | fromYaml }}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
 {{- /* Vault's injector would deny this pod, which has no token. */}}

@@ -3,6 +3,7 @@ import { totalmem } from 'node:os';
 import { formatAccessTable } from '../../config/access/port-access.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
 import type { ServerSetup } from '../../config/ensemble/restored-server.ts';
+import { explainLostPassword } from '../../config/lost-password.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { readSecuritySteps, validateSecuritySteps } from '../../config/security-rollout.ts';
@@ -243,9 +244,10 @@ async function checkStandIn(config: ResolvedConfig): Promise<Finding[]> {
   );
   const steps = readSecuritySteps(buildZooCfgEntries(config.input));
   const peerSteps = responses.flatMap(({ status }) => status ?? []);
+  const skippedSteps = validateSecuritySteps(steps, undefined, peerSteps, member.voters.length);
   return [
     ...checkVolumeFiles(config, volume.contents).findings.filter(({ code }) => code === 'ZK-VOLUME-003'),
-    ...validateSecuritySteps(steps, undefined, peerSteps, member.voters.length),
+    ...explainLostPassword(skippedSteps, steps, responses, process.env['QUORUM_LOGIN_SOURCE']),
     ...reportSilentMembers(responses),
   ];
 }

@@ -1,6 +1,6 @@
-import { checkRollback, checkUpgrade } from '../../controller/hooks/check.ts';
-import { checkProtections, isNewEnsemble } from '../../controller/hooks/protections.ts';
-import { waitForController, waitForImage } from '../../controller/hooks/wait.ts';
+import { compareRollback, compareUpgrade, parseDeclaration } from '../../controller/hooks/compare.ts';
+import { checkPreviousRollback, checkPreviousUpgrade } from '../../controller/hooks/previous-chart.ts';
+import { waitForController } from '../../controller/hooks/wait.ts';
 import { type PodSession, runInPod } from '../../controller/io/pod-session.ts';
 import { rollOut } from '../../controller/roll-out.ts';
 import { InterruptedError, ignoreFailure } from '../../operations/session.ts';
@@ -21,29 +21,28 @@ export async function upgradeStep(
   flags: FlagsOf<'upgrade-step'>,
 ): Promise<number> {
   const { replicas, observers = 0, timeout } = flags;
-  const { UPGRADE_JOB: job = '', UPGRADE_RELEASE: release = '' } = process.env;
+  const { UPGRADE_JOB: job = '', UPGRADE_DECLARATION: declaration = '' } = process.env;
   const run = (action: (session: PodSession) => Promise<void>) => runInPod(name, printLines, action);
   const requireSizes = () => {
     if (replicas === undefined) throw new CliError(ExitCode.wrongFlags, `${step} needs --replicas`);
     return { voters: replicas, observers };
   };
   switch (step) {
+    case 'compare':
+      return run((session) => compareUpgrade(session, parseDeclaration(declaration), randomHexDigits(32)));
+    case 'compare-rollback':
+      return run((session) => compareRollback(session, parseDeclaration(declaration)));
     case 'check-size': {
       const sizes = requireSizes();
-      const { UPGRADE_PROTECTIONS: protections, UPGRADE_QUORUM_SECRET: secret } = process.env;
-      return run(async (session) => {
-        if (protections) await checkProtections(session, name, protections);
-        await checkUpgrade(session, name, sizes);
-        if (secret && (await isNewEnsemble(session, name)))
-          await session.cluster.createSecret(secret, { user: 'zk', password: randomHexDigits(32) });
-      });
+      return run((session) => checkPreviousUpgrade(session, name, sizes, process.env, randomHexDigits(32)));
     }
     case 'check-rollback': {
       const sizes = requireSizes();
-      return run((session) => checkRollback(session, name, sizes, release));
+      return run((session) => checkPreviousRollback(session, name, sizes, process.env));
     }
     case 'watch-image':
-      return run((session) => watchImage(session, name));
+      // In the chart of ca9f6d28, the pod of this step also starts the new image, and fails if it cannot.
+      return 0;
     case 'wait-for-controller':
       return run((session) => waitForController(session, name));
     case 'roll-out':
@@ -51,18 +50,6 @@ export async function upgradeStep(
     case 'read-size':
       return printSize(name);
   }
-}
-
-async function watchImage(session: PodSession, name: string): Promise<void> {
-  const pod = `${name}-preflight`;
-  await waitForImage(session, name, pod).catch(async (error) => {
-    // The other container would keep the pod Pending. Unlike a deleted pod, one that exceeds its deadline keeps its log.
-    if (!(error instanceof InterruptedError))
-      await session.cluster
-        .mergePatch('pods', pod, { spec: { activeDeadlineSeconds: 1 } })
-        .catch(ignoreFailure);
-    throw error;
-  });
 }
 
 async function rollOutInJob(

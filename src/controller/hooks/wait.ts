@@ -1,11 +1,11 @@
-/** The Helm hooks that watch another container or the controller, so that Helm waits for it and prints why it has failed. */
+/** The Helm hook that watches the controller, so that Helm waits for it and prints why it has failed. */
 
 import { UPGRADE_LABEL } from '../../operations/cluster/outdated-pods.ts';
 import { formatCommand, type Session } from '../../operations/session.ts';
 import { findControllerProblem, splitCause } from '../../operations/upgrade-status/controller-state.ts';
 import { getControllerName, readDeclaration } from '../../operations/upgrade-status/release.ts';
 import { isSameRecord, readRecord } from '../../operations/upgrade-status/roll-out-record.ts';
-import { findProblem, PATIENCE_MS, type StepProblem } from '../../operations/upgrade-status/step-state.ts';
+import { PATIENCE_MS, type StepProblem } from '../../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 
@@ -59,12 +59,4 @@ export async function waitForController(session: Session, name: string): Promise
     return findControllerProblem(session, name, pods);
   });
   session.print('every member has the current pod template');
-}
-
-/** Returns once every container of the pod has started. */
-export function waitForImage(session: Session, statefulSet: string, name: string): Promise<void> {
-  return waitFor(session, statefulSet, async () => {
-    const [pod] = (await session.cluster.get(['pods'], { names: [name] })).pods;
-    return pod?.status.phase === 'Pending' ? findProblem(session, pod, []) : 'done';
-  });
 }

@@ -40,6 +40,9 @@ const TYPES: Partial<Record<ResourceType, { readonly api: string; readonly kind:
   jobs: { api: '/apis/batch/v1', kind: 'Job' },
   deployments: { api: '/apis/apps/v1', kind: 'Deployment' },
   configmaps: { api: '/api/v1', kind: 'ConfigMap' },
+  secrets: { api: '/api/v1', kind: 'Secret' },
+  services: { api: '/api/v1', kind: 'Service' },
+  networkpolicies: { api: '/apis/networking.k8s.io/v1', kind: 'NetworkPolicy' },
   events: { api: '/api/v1', kind: 'Event' },
 };
 const ListSchema = v.object({
@@ -56,10 +59,12 @@ interface ApiOptions {
   readonly print: (text: string) => void;
 }
 
+type TextMap = Readonly<Record<string, string>>;
+
 export interface ApiCluster extends Cluster {
-  mergePatch(type: 'pods' | 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
+  mergePatch(type: 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
   /** Keeps a Secret that already exists. */
-  createSecret(name: string, stringData: Readonly<Record<string, string>>): Promise<void>;
+  createSecret(name: string, stringData: TextMap, labels?: TextMap): Promise<void>;
 }
 
 /** Observers have a StatefulSet of their own, and can also have their own headless Service. */
@@ -229,12 +234,12 @@ export function connectFromPod({
         signal: createDeadline(),
       }).catch(failTo(`patch ${name}`));
     },
-    async createSecret(name, stringData) {
+    async createSecret(name, stringData, labels) {
       await send({
         method: 'POST',
         path: `/api/v1/namespaces/${namespace}/secrets`,
         headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData }),
+        body: JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, labels }, stringData }),
         isRepeatable: true,
         signal: createDeadline(),
       }).catch(failTo(`create the Secret ${name}`));

@@ -9,8 +9,6 @@ import { type ApiCluster, connectFromPod } from './api-cluster.ts';
 
 export interface PodSession extends Session {
   readonly cluster: ApiCluster;
-  /** The steps of the private CAs in the revision that a rollback restores. */
-  readonly caSteps?: string | undefined;
 }
 
 /** Runs `action` for the StatefulSet of the voters, and returns the exit code. SIGTERM interrupts it. */
@@ -36,7 +34,6 @@ export async function runInPod(
   try {
     await action({
       cluster,
-      caSteps: process.env['UPGRADE_CA_STEPS'],
       container: undefined,
       targetFlags: `-n ${cluster.namespace}`,
       isInteractive: false,

@@ -38,7 +38,7 @@ export const securityCodes = {
     title: 'A step was skipped while enabling or disabling quorum authentication',
     cause:
       'In a running ensemble, `ZK_QUORUM_LOGIN` must go through its values one step at a time, because two members can connect only if they are at most one step apart. To enable authentication, the steps are `off`, `accept`, `both` and `require`. To disable it, the order is reversed. Either this member has skipped a step, or it has taken a step before enough of the other voters have taken the previous one. Members that restart with the new value would be unable to connect to those that still have the old value, and the ensemble would lose quorum.',
-    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. If this member was merely down while the others went through the steps, it does not have to repeat them. It starts as soon as enough voters are running to form a quorum with it, and all of them have a value that is compatible with its own.',
+    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. If the message names the Secret with the password that the chart has generated, create that Secret again with the command in the message. If this member was merely down while the others went through the steps, it does not have to repeat them. It starts as soon as enough voters are running to form a quorum with it, and all of them have a value that is compatible with its own.',
   },
   'ZK-LOGIN-004': {
     severity: 'error',

@@ -56,7 +56,7 @@ export function formatVolumeRecords({ pods, statefulsets, persistentvolumeclaims
       return formatRecord('user', getName(pod), pod.spec.nodeName, claims);
     }),
     ...persistentvolumeclaims.map(({ metadata: { name, uid, deletionTimestamp, creationTimestamp }, spec }) =>
-      formatRecord('claim', name, uid, deletionTimestamp, spec.storageClassName, creationTimestamp),
+      formatRecord('claim', name, uid, deletionTimestamp, spec.storageClassName ?? '', creationTimestamp),
     ),
     ...statefulsets.map(({ metadata, spec: { volumeClaimTemplates, template } }) => {
       const mounts = template.spec.containers.flatMap(({ volumeMounts }) => volumeMounts);
@@ -64,7 +64,7 @@ export function formatVolumeRecords({ pods, statefulsets, persistentvolumeclaims
         'templates',
         metadata.name,
         volumeClaimTemplates.map(getName),
-        volumeClaimTemplates.map(({ spec }) => spec.storageClassName),
+        volumeClaimTemplates.map(({ spec }) => spec.storageClassName ?? ''),
         mounts.map(({ name }) => name),
         mounts.map(({ mountPath }) => mountPath),
       );

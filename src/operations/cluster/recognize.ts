@@ -4,7 +4,7 @@ import type { Pod } from './resources.ts';
 
 /** A pod, or the pod template of a StatefulSet. */
 interface Workload {
-  readonly metadata: Pick<Pod['metadata'], 'labels'>;
+  readonly metadata: Pick<Pod['metadata'], 'labels' | 'annotations'>;
   readonly spec: Pod['spec'];
 }
 
@@ -40,7 +40,7 @@ function isServer(container: Container): boolean {
 
 /** Returns the container in which commands run, unless the user has `selected` one. A sidecar can come first, and can be kubectl's default too. */
 export function findServerContainer(
-  { metadata, spec: { containers } }: Pod,
+  { metadata, spec: { containers } }: Workload,
   selected?: string,
 ): Container | undefined {
   const servers = containers.filter(isServer);

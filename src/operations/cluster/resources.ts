@@ -1,9 +1,10 @@
-/** The fields of Kubernetes objects that the plugin reads. */
+/** The fields of Kubernetes objects that the plugin and the controller read. */
 import * as v from 'valibot';
 
 const text = v.nullish(v.string(), '');
 const count = v.nullish(v.number(), 0);
 const textMap = v.nullish(v.record(v.string(), v.string()), {});
+const anyMap = v.nullish(v.record(v.string(), v.unknown()), {});
 const list = <Item extends v.GenericSchema>(item: Item) => v.nullish(v.array(item), []);
 
 const metadata = v.object({
@@ -16,7 +17,14 @@ const metadata = v.object({
   labels: textMap,
   annotations: textMap,
   ownerReferences: list(v.object({ kind: text, name: text })),
-  managedFields: list(v.object({ manager: text, operation: text, subresource: text })),
+  managedFields: list(
+    v.object({
+      manager: text,
+      operation: text,
+      subresource: text,
+      fieldsV1: v.nullish(v.object({ 'f:spec': anyMap }), {}),
+    }),
+  ),
 });
 
 const conditions = list(
@@ -74,7 +82,7 @@ const podSpec = v.nullish(
         image: text,
         command: list(v.string()),
         args: list(v.string()),
-        ports: list(v.object({ containerPort: count })),
+        ports: list(v.object({ name: text, containerPort: count })),
         livenessProbe: probe,
         readinessProbe: probe,
         imagePullPolicy: v.optional(v.string()),
@@ -127,7 +135,16 @@ const DeploymentSchema = v.object({
   status: v.nullish(v.object({ conditions }), {}),
 });
 
-const claimSpec = v.nullish(v.object({ storageClassName: text }), {});
+const claimSpec = v.nullish(
+  v.object({
+    /** A missing class stands for the default one, and an empty one for none. */
+    storageClassName: v.nullish(v.string()),
+    accessModes: list(v.string()),
+    selector: anyMap,
+    resources: v.nullish(v.object({ requests: v.nullish(v.object({ storage: text }), {}) }), {}),
+  }),
+  {},
+);
 
 const StatefulSetSchema = v.object({
   kind: v.literal('StatefulSet'),
@@ -136,6 +153,8 @@ const StatefulSetSchema = v.object({
     serviceName: text,
     replicas: count,
     minReadySeconds: count,
+    podManagementPolicy: v.nullish(v.string(), 'OrderedReady'),
+    selector: v.nullish(v.object({ matchLabels: textMap }), {}),
     ordinals: v.nullish(v.object({ start: count }), {}),
     updateStrategy: v.nullish(
       v.object({ type: text, rollingUpdate: v.nullish(v.object({ partition: count }), {}) }),
@@ -143,10 +162,18 @@ const StatefulSetSchema = v.object({
     ),
     persistentVolumeClaimRetentionPolicy: v.nullish(v.object({ whenScaled: text }), {}),
     template: v.nullish(
-      v.object({ metadata: v.nullish(v.object({ labels: textMap }), {}), spec: podSpec }),
+      v.object({
+        metadata: v.nullish(v.object({ labels: textMap, annotations: textMap }), {}),
+        spec: podSpec,
+      }),
       {},
     ),
-    volumeClaimTemplates: list(v.object({ metadata: v.object({ name: text }), spec: claimSpec })),
+    volumeClaimTemplates: list(
+      v.object({
+        metadata: v.object({ name: text, labels: textMap, annotations: textMap }),
+        spec: claimSpec,
+      }),
+    ),
   }),
   status: v.nullish(v.object({ replicas: count, updateRevision: text, observedGeneration: count }), {}),
 });
@@ -169,6 +196,21 @@ const ResourceSchema = v.variant('kind', [
   JobSchema,
   DeploymentSchema,
   v.object({ kind: v.literal('ConfigMap'), metadata, data: textMap }),
+  v.object({ kind: v.literal('Secret'), metadata, data: textMap }),
+  v.object({
+    kind: v.literal('Service'),
+    metadata,
+    spec: v.object({
+      selector: textMap,
+      ports: list(v.object({ targetPort: v.optional(v.unknown()) })),
+      loadBalancerSourceRanges: list(v.string()),
+    }),
+  }),
+  v.object({
+    kind: v.literal('NetworkPolicy'),
+    metadata,
+    spec: v.object({ podSelector: anyMap, policyTypes: list(v.string()), ingress: list(v.unknown()) }),
+  }),
   v.object({ kind: v.literal('PersistentVolumeClaim'), metadata, spec: claimSpec }),
   v.object({ kind: v.literal('StorageClass'), metadata }),
   v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
@@ -210,6 +252,9 @@ export function parseResources(output: unknown) {
     jobs: select('Job'),
     deployments: select('Deployment'),
     configmaps: select('ConfigMap'),
+    secrets: select('Secret'),
+    services: select('Service'),
+    networkpolicies: select('NetworkPolicy'),
     cronjobs: select('CronJob'),
     nodes: select('Node'),
     events: select('Event'),

@@ -134,6 +134,21 @@ interface Selection {
   readonly allowsNoPods?: boolean;
 }
 
+interface Workloads {
+  readonly pods: readonly Pod[];
+  readonly statefulSets: readonly StatefulSet[];
+}
+
+/** The namespace has no such ensemble, perhaps because its installation has failed. */
+export class MissingEnsembleError extends CliError {
+  readonly workloads: Workloads;
+
+  constructor(message: string, workloads: Workloads) {
+    super(ExitCode.noAnswer, message);
+    this.workloads = workloads;
+  }
+}
+
 /** @throws CliError if there is no such ensemble, or if the name is needed */
 export function selectEnsemble(session: Session, selection: Selection): Ensemble {
   const { name, pods, statefulSets = [], isChange, allowsMissingPod, allowsNoPods } = selection;
@@ -147,9 +162,9 @@ export function selectEnsemble(session: Session, selection: Selection): Ensemble
     const advice = existing?.statefulSet
       ? `it has the StatefulSet ${names.join(', ')}`
       : `specify the StatefulSet${names.filter(Boolean).length > 0 ? ` (${names.join(', ')})` : ''} or a pod, and its namespace with -n`;
-    throw new CliError(
-      ExitCode.noAnswer,
+    throw new MissingEnsembleError(
       `no ${name === undefined ? 'ZooKeeper pod' : `pod of ${name}`} is running in the namespace ${namespace}; ${advice}`,
+      { pods, statefulSets },
     );
   }
   const { statefulSet, others } = ensemble;

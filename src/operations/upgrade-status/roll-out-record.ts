@@ -1,6 +1,7 @@
 /** What the controller has last achieved. It keeps this in a ConfigMap, for Helm's hook, `status` and its own successor. */
 import * as v from 'valibot';
 import { parseJson } from '../../util/json.ts';
+import type { Resources } from '../cluster/resources.ts';
 import type { Session } from '../session.ts';
 import { getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
 
@@ -26,7 +27,12 @@ export type RollOutRecord = v.InferOutput<typeof RecordSchema>;
 
 export async function readRecord({ cluster }: Session, name: string): Promise<RollOutRecord | undefined> {
   const query = { names: [getControllerName(name)], timeoutMs: QUERY_TIMEOUT_MS };
-  const [configMap] = (await cluster.get(['configmaps'], query)).configmaps;
+  return parseRecord((await cluster.get(['configmaps'], query)).configmaps[0]);
+}
+
+export function parseRecord(
+  configMap: Resources['configmaps'][number] | undefined,
+): RollOutRecord | undefined {
   const { success, output } = v.safeParse(RecordSchema, parseJson(configMap?.data[RECORD_KEY] ?? ''));
   return success ? output : undefined;
 }

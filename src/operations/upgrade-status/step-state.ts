@@ -34,6 +34,13 @@ export interface StepProblem {
   readonly kind: 'failed' | 'stuck' | 'delayed';
   /** The cause, and then the next step. */
   readonly lines: readonly string[];
+  /** True if the step has run, and the lines are its own. */
+  readonly isResult?: true;
+}
+
+/** Says how to upgrade while the Jobs before an upgrade cannot run. */
+export function describeSkippingCheck(valuePrefix = ''): string {
+  return `If this upgrade is the repair, skip the checks with helm upgrade --no-hooks, or in Argo CD with ${valuePrefix}safetyCheck.enabled=false and ${valuePrefix}managedUpgrades.check=false. Pass all your values then, and keep the number of members.`;
 }
 
 function hasSucceeded(step: Step): boolean {
@@ -117,6 +124,7 @@ export async function findProblem(
     if (exit.message === '') return report('failed', `It exited with code ${exit.exitCode}.`);
     return {
       kind: 'failed',
+      isResult: true,
       lines: exit.message
         .trimEnd()
         .split('\n')
@@ -144,19 +152,27 @@ export async function findProblem(
   );
 }
 
-/** Returns the lines for `status`, which are none unless the last upgrade has a problem. `pods` are those of the whole namespace. */
+/**
+ * Returns the lines for `status`, which are none unless the last upgrade has a problem. `pods` are those of the whole namespace.
+ * Without `ensemble`, it describes an installation that has not created one.
+ */
 export async function describeUpgrade(
   session: Session,
-  ensemble: Ensemble,
+  ensemble: Pick<Ensemble, 'statefulSet' | 'pods'> = { statefulSet: '', pods: [] },
   { pods, statefulSets }: { readonly pods: readonly Pod[]; readonly statefulSets: readonly StatefulSet[] },
 ): Promise<string[]> {
   const names = [...new Set([ensemble.statefulSet, ...ensemble.pods.map(getOwner)])].filter(Boolean);
-  const isStep = ({ metadata }: Step) => names.includes(metadata.labels[UPGRADE_LABEL] ?? '');
+  const existing = [...statefulSets.map(getName), ...pods.map(getOwner)];
+  // A step names no existing StatefulSet if it has refused a rename or an installation, or after `--cascade=orphan`.
+  const isStep = ({ metadata: { labels } }: Step) => {
+    const target = labels[UPGRADE_LABEL];
+    return target !== undefined && (names.includes(target) || !existing.includes(target));
+  };
   const stepPods = pods.filter(isStep);
-  const mayBeManaged = statefulSets.some(
-    (set) => names.includes(getName(set)) && set.spec.updateStrategy.type === 'OnDelete',
-  );
-  if (!mayBeManaged && stepPods.length === 0) return [];
+  const own = statefulSets.filter((set) => names.includes(getName(set)));
+  const mayHaveSteps = ({ metadata, spec }: StatefulSet) =>
+    spec.updateStrategy.type === 'OnDelete' || 'helm.sh/chart' in metadata.labels;
+  if (own.length > 0 && !own.some(mayHaveSteps) && stepPods.length === 0) return [];
   // Without the permission to list Jobs, their pods stand in for them.
   const result = await session.cluster
     .get(['jobs'], { selector: UPGRADE_LABEL, timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
@@ -177,10 +193,19 @@ export async function describeUpgrade(
     ensemble.pods.every((pod) => isReady(pod) && !isOutdated(pod, statefulSets)) &&
     statefulSets.every((set) => !names.includes(getName(set)) || set.status.replicas >= set.spec.replicas);
   if (isRollOut(step) && problem.kind === 'failed' && isSettled) return [];
-  const isRollback = getName(step).startsWith(`${step.metadata.labels[UPGRADE_LABEL]}-rollback`);
+  const target = step.metadata.labels[UPGRADE_LABEL] ?? '';
+  const isRollback = getName(step).startsWith(`${target}-rollback`);
+  const subject = isRollback
+    ? 'The last rollback'
+    : names.includes(target)
+      ? 'The last upgrade'
+      : `An installation or upgrade of ${target}`;
+  const isChart = 'app.kubernetes.io/component' in step.metadata.labels;
+  const couldNotCheck = isChart && !isRollOut(step) && !isRollback && !problem.isResult && names.length > 0;
   return [
-    `The last ${isRollback ? 'rollback' : 'upgrade'} ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,
+    `${subject} ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,
     ...problem.lines.map((line) => `  ${line}`),
+    ...(couldNotCheck ? [`  ${describeSkippingCheck()}`] : []),
     ...(isRollback ? ['  Before you run Helm again, see docs/operations.md#if-a-rollback-is-refused'] : []),
   ];
 }

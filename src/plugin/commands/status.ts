@@ -16,8 +16,10 @@ import {
   type Ensemble,
   listRunningPods,
   loadEnsemble,
+  MissingEnsembleError,
 } from '../../operations/cluster/select-ensemble.ts';
 import {
+  addOutcome,
   type ExecResult,
   formatCommand,
   InterruptedError,
@@ -125,9 +127,12 @@ async function printStatus(
   const isJson = flags.output === 'json';
   const printReport = isJson ? session.log : session.print;
   const ensemble = await loadEnsemble(session, name, { isChange: false, allowsMissingPod: true }).catch(
-    (error) => {
-      if (isJson && error.exitCode === ExitCode.noAnswer) session.print(JSON.stringify(NO_STATUS));
-      throw error;
+    async (error) => {
+      if (error.exitCode !== ExitCode.noAnswer) throw error;
+      if (isJson) session.print(JSON.stringify(NO_STATUS));
+      throw error instanceof MissingEnsembleError
+        ? addOutcome(error, (await describeUpgrade(session, undefined, error.workloads)).join('\n'))
+        : error;
     },
   );
   const failedNodes = await findFailedNodes(session, ensemble.pods);

@@ -16,6 +16,7 @@ import {
   listVotingMembers,
 } from '../../config/ensemble/member.ts';
 import { checkMyidFile, type MyidFileContent } from '../../config/ensemble/myid-file.ts';
+import { explainLostPassword } from '../../config/lost-password.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { readSecuritySteps, validateSecuritySteps } from '../../config/security-rollout.ts';
@@ -173,13 +174,14 @@ export function* checkPeers(observation: Observation, configuredEnsemble: Ensemb
     member.config.platform === 'kubernetes' &&
     [steps, ...runningPeers.map(({ status }) => status)].every((each) => each?.quorumLogin === 'require');
   const ownVoteCount = member.voters.includes(member.self.id) ? 1 : 0;
-  yield* validateSecuritySteps(
+  const skippedSteps = validateSecuritySteps(
     steps,
     allRequireLogin ? { quorumTls: lastServedState?.quorumTls } : lastServedState,
     peerStatuses,
     member.voters.length,
     { steps: runningVoters, isQuorum: 2 * (runningVoters.length + ownVoteCount) > member.voters.length },
   );
+  yield* explainLostPassword(skippedSteps, steps, responses, process.env['QUORUM_LOGIN_SOURCE']);
   yield* checkMembership(observation, configuredEnsemble);
   yield* findPeerConflicts(responses, buildMemberStatus(observation), member.self.wildcard !== undefined);
   // The set of voters is checked here only with static membership. With dynamic membership, the voters in the settings

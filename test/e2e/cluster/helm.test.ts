@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../support/cluster-ensemble/ensemble.ts';
 
 const RELEASE = { name: 'zk-zookeeper', service: 'zk-zookeeper' };
 
@@ -12,7 +12,7 @@ async function heapOfEachMember(ensemble: Ensemble): Promise<(string | undefined
 
 it('the data survives when the Helm chart is installed without managed upgrades, upgraded, rolled back, uninstalled and reinstalled', async () => {
   const namespace = await useNamespace('helm');
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--wait');
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, '--wait');
 
   const ensemble = new Ensemble(namespace, RELEASE);
   const writer = await useWriter(ensemble);
@@ -40,7 +40,7 @@ it('the data survives when the Helm chart is installed without managed upgrades,
     .toBe('');
   // This repository has the `-plain` image, which lacks the compatibility scripts for other images.
   const plainImageFlag = '--set-string=image.repository=zookeeper/zk-entrypoint';
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, plainImageFlag, '--wait');
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, plainImageFlag, '--wait');
   await ensemble.waitUntilHealthy();
   expect(await readPassword()).toBe(password);
   await writer.verifyNoWriteLost();

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { useNamespace } from '../../support/cluster/fixtures.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../support/cluster-ensemble/ensemble.ts';
 import { EXEC_RULES, grantRole } from '../../support/cluster-ensemble/plugin-role.ts';
 
 it('`kubectl zk` changes nothing without the permissions, and its scale command leaves a Helm release upgradable', async () => {
   const namespace = await useNamespace('plugin');
   const flags = ['--set=fullnameOverride=zk', '--set=podAntiAffinityPreset=soft', '--set=replicaCount=2'];
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, ...flags);
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, ...flags);
   const read = {
     apiGroups: ['apps', ''],
     resources: ['statefulsets', 'persistentvolumeclaims'],

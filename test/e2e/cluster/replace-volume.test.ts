@@ -3,7 +3,7 @@ import { readDocumentedBlocks, readDocumentedCommands } from '../../support/clus
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { corruptMembers } from '../../support/cluster/restore.ts';
 import { eventually } from '../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a corrupt member', async () => {
@@ -11,7 +11,7 @@ it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a 
   const zk = (...args: string[]) => namespace.tryRun('kubectl', 'zk', ...args);
   const listClaims = (field: string) =>
     namespace.kubectl('get', 'pvc', `--output=jsonpath={.items[*].${field}}`);
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk');
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, '--set=fullnameOverride=zk');
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   await ensemble.waitUntilHealthy();
   const writer = await useWriter(ensemble);

@@ -5,8 +5,7 @@ import { HELM_VERSIONS, useHelm } from '../../support/cluster/managed-release.ts
 import { REPOSITORY } from '../../support/cluster-ensemble/cluster.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-/** In each upgrade, this chart renders the StorageClass that the backup PVC has. */
-const EARLIER_COMMIT = '91aa2b48';
+const EARLIER_COMMIT = 'ca9f6d28';
 const VALUES =
   '--set=fullnameOverride=zk,backup.enabled=true,managedUpgrades.enabled=true,extraEnvVarsCM=mine,nodeSelector.no=node';
 
@@ -46,7 +45,7 @@ describe.each(HELM_VERSIONS)('with Helm %i', (version) => {
         '--no-hooks',
         'zk',
         'chart',
-        '--set=fullnameOverride=zk,nodeSelector.no=node',
+        '--set=fullnameOverride=zk,nodeSelector.no=node,managedUpgrades.enabled=false',
       );
       await namespace.helm('upgrade', '--no-hooks', 'zk', 'chart', '--reuse-values', `--set=${value}`);
       expect(await readAccount()).toBe('zk');

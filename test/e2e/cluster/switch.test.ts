@@ -102,13 +102,14 @@ if (isLongTestRun)
   it('a single server grows to three if the chart is rendered without cluster access', async () => {
     const namespace = await useNamespace('grow', { podSecurity: 'baseline' });
     const apply = (chart: string) =>
-      namespace.shell(`helm template shop ${chart} --skip-tests | kubectl apply -f -`);
+      namespace.shell(`helm template shop ${chart} --no-hooks | kubectl apply -f -`);
     await apply(createParentChart({}, PREVIOUS_DEPENDENCY_PATH));
     const ensemble = new Ensemble(namespace, NAMES);
     await ensemble.waitUntilReady(1);
     const writer = await useWriter(ensemble, { measureQuorum: true });
     const zookeeper = {
       ...NEW_VALUES,
+      managedUpgrades: { enabled: false },
       persistence: { size: '8Gi' },
       podSecurityContext: { runAsUser: 1001, fsGroup: 1001 },
     };

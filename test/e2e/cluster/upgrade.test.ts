@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { createSessionsPod, openClusterSessions } from '../../support/cluster/sessions.ts';
 import { IMAGE, IMAGE_NAME } from '../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { CHART_IMAGE_FLAGS, Ensemble, UNMANAGED_FLAGS } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 /**
@@ -41,7 +41,8 @@ it('an ensemble can be upgraded from the image and manifests of the previous ver
   await writer.waitForWrites();
 
   // A Helm release may join the namespace only once the Services select nothing but this ensemble.
-  const installBeside = () => namespace.helm('install', 'other', 'chart', '--dry-run=server');
+  const installBeside = () =>
+    namespace.helm('upgrade', '--install', 'other', 'chart', ...UNMANAGED_FLAGS, '--set=replicaCount=1');
   await expect(installBeside()).rejects.toThrow('also selects the pods of this release');
   const pods = await ensemble.pods();
   await namespace.kubectl('apply', '-k', namespace.writeOverlay({ components: ['own-pods'] }));

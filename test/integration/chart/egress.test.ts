@@ -45,9 +45,9 @@ function existsBefore(policy: YamlValue, workload: YamlValue): boolean {
 }
 
 it.skipIf(HELM_PATH === '').each<[string, Values, number]>([
-  ['every feature', EVERY_POD, 14],
-  ['the strictest egress', { ...EVERY_POD, networkPolicy: { allowExternalEgress: false } }, 14],
-  ['only the upgrade check', { upgradeCheck: { enabled: true } }, 3],
+  ['every feature', EVERY_POD, 12],
+  ['the strictest egress', { ...EVERY_POD, networkPolicy: { allowExternalEgress: false } }, 12],
+  ['only the checks', { managedUpgrades: { enabled: false }, upgradeCheck: { enabled: true } }, 4],
 ])(
   'in a default-deny namespace, every pod of a release with %s has its egress',
   async (_, values, podCount) => {

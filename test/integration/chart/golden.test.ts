@@ -27,8 +27,9 @@ import { describeChanges } from './changes.ts';
 const TESTED_ELSEWHERE = {
   enabled: 'package.test.ts tests it with a parent chart, and refused.test.ts without one',
   allowSecurityDowngrade: 'downgrade.test.ts tests it with a running release',
+  'safetyCheck.enabled': 'managed.test.ts tests it with the other Jobs',
   'persistence.enabled': 'false causes a finding, which a test below expects',
-  'auth.quorum.generatePassword': 'quorum-password.test.ts tests it with a cluster',
+  'auth.quorum.generatePassword': 'quorum-password.test.ts tests it with the safety check',
 };
 
 it('every chart value is set in at least one golden-file test', () => {
@@ -55,6 +56,15 @@ async function renderObjects(values: Values) {
   );
 }
 
+/** Parses the declaration, so that a diff shows its keys, and leaves out the checksum, which follows every change. */
+async function renderForDiff(values: Values): Promise<YamlValue[]> {
+  const text = JSON.stringify(await renderObjects(values));
+  const checksum = /"zk-entrypoint\/checksum":"(\w+)"/.exec(text)?.[1] ?? 'CHECKSUM';
+  return JSON.parse(text.replaceAll(checksum, 'CHECKSUM'), (_, value) =>
+    value?.name === 'UPGRADE_DECLARATION' ? { ...value, value: JSON.parse(value.value) } : value,
+  );
+}
+
 describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
   'the chart with the values of $name',
   ({ name, directory, values }) => {
@@ -68,7 +78,7 @@ describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
       const [text, file] =
         name === 'default'
           ? [(await renderChartTemplates(values)).replaceAll(/\n+(?=\n---\n|\n$)/g, ''), 'objects.yaml']
-          : [describeChanges(await renderObjects(before), await renderObjects(values)), 'changes.txt'];
+          : [describeChanges(await renderForDiff(before), await renderForDiff(values)), 'changes.txt'];
       await expect(text).toMatchFileSnapshot(join(directory, file));
     });
 

@@ -2,16 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { extractObjects } from '../../../src/manifest/objects/objects.ts';
 import type { YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
-import {
-  buildValuesFromPaths,
-  HELM_PATH,
-  renderChartTemplates,
-  tryRenderChart,
-  type Values,
-} from '../../support/helm.ts';
+import { HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
 import { createParentChart, PREVIOUS_DEPENDENCY_PATH, readSwitchValues } from '../../support/parent-chart.ts';
+import { deploy, runSafetyCheck } from '../../unit/controller/namespace.ts';
 import { applyChanges, type Change, CONTAINER, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { useApiServer } from './rendered.ts';
+import { renderPaths, useApiServer } from './rendered.ts';
 
 const useUpgradeFlags = async (live: readonly YamlValue[]) => [
   ...(await useApiServer(extractObjects(live))),
@@ -25,12 +20,25 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
     podSecurityContext: { runAsUser: 1001, fsGroup: 1001 },
     serviceAccount: { create: true },
     upgradeCheck: { enabled: true },
+    managedUpgrades: { enabled: false },
+    networkPolicy: { allowExternal: true },
   };
 
-  async function useBitnami(values: Values, ...changes: readonly Change[]): Promise<string[]> {
+  async function renderBitnami(values: Values, ...changes: readonly Change[]): Promise<YamlValue[]> {
     const { stdout } = await tryRenderChart(values, { chartPath: PREVIOUS_DEPENDENCY_PATH });
-    return useUpgradeFlags(applyChanges(parseYamlDocuments(stdout), ...changes));
+    return applyChanges(parseYamlDocuments(stdout), ...changes);
   }
+  const useBitnami = async (values: Values) => useUpgradeFlags(await renderBitnami(values));
+
+  it('is refused by the safety check if the chart is rendered without a cluster', async () => {
+    const { refusal } = await runSafetyCheck(
+      await renderPaths({ replicaCount: 1 }),
+      deploy(await renderBitnami({})),
+    );
+    expect(refusal).toMatch(
+      /allowExternal=true.*allowExternal=namespace.*size: "8Gi".*managedUpgrades.enabled=false/s,
+    );
+  });
 
   it.each<[string, Values, Values, Values, Change[]?]>([
     ['one member', {}, {}, { replicaCount: 1 }],
@@ -43,10 +51,10 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
       [['StatefulSet spec.replicas', 0]],
     ],
     [
-      'managed upgrades and observers at once',
+      'observers at once, and only clients in the namespace',
       {},
-      { replicaCount: 1, managedUpgrades: { enabled: true }, observers: { replicaCount: 1 } },
-      { managedUpgrades: { enabled: false }, observers: { replicaCount: 0 } },
+      { replicaCount: 1, observers: { replicaCount: 1 }, networkPolicy: { allowExternal: 'namespace' } },
+      { observers: { replicaCount: 0 }, networkPolicy: undefined },
     ],
     [
       'another name',
@@ -82,14 +90,17 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
   ])(
     'is refused until it has the values that the error prints (%s)',
     async (_, before, given, expected, changes = []) => {
-      const extraArgs = await useBitnami(before, ...changes);
+      const live = await renderBitnami(before, ...changes);
+      const extraArgs = await useUpgradeFlags(live);
       const chartPath = createParentChart({ zookeeper: given });
       const { exitCode, stderr } = await tryRenderChart({}, { chartPath, extraArgs });
       const printed = readSwitchValues(stderr);
       expect([exitCode, printed], stderr).toEqual([1, { zookeeper: { ...ALWAYS, ...expected } }]);
-      expect(await tryRenderChart(printed, { chartPath, extraArgs })).toMatchObject({
-        exitCode: 0,
-        stderr: '',
+      const second = await tryRenderChart(printed, { chartPath, extraArgs });
+      expect(second).toMatchObject({ exitCode: 0, stderr: '' });
+      expect(await runSafetyCheck(parseYamlDocuments(second.stdout), deploy(live))).toEqual({
+        refusal: '',
+        created: [],
       });
     },
   );
@@ -100,6 +111,7 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
     const { stderr } = await tryRenderChart({}, { chartPath, extraArgs });
     const printed = readSwitchValues(stderr);
     expect(printed).toEqual({ search: { zookeeper: { ...ALWAYS, replicaCount: 1 } } });
+    expect(stderr).toContain('allowExternal: true # or `namespace`');
     expect(stderr).toMatch(/can pull zk-entrypoint:.*, or set search\.zookeeper\.image\.registry/);
     const { stdout } = await tryRenderChart(printed, { chartPath, extraArgs });
     expect(stdout).toMatch(/helm\.sh\/hook: pre-upgrade/);
@@ -117,14 +129,17 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
   });
 });
 
+/** Returns the refusal of an upgrade without --reuse-values. */
+async function replaceValues(before: Values, after: Values, ...changes: readonly Change[]): Promise<string> {
+  const live = deploy(applyChanges(await renderPaths(before), ...changes));
+  return (await runSafetyCheck(await renderPaths(after), live)).refusal;
+}
+
 describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
   const CLAIM = 'StatefulSet spec.volumeClaimTemplates[0]';
 
-  async function upgrade(before: Values, after: Values, ...changes: readonly Change[]) {
-    const live = parseYamlDocuments(await renderChartTemplates(buildValuesFromPaths(before)));
-    const extraArgs = await useUpgradeFlags(applyChanges(live, ...changes));
-    return tryRenderChart(buildValuesFromPaths({ ...before, ...after }), { extraArgs });
-  }
+  const upgrade = (before: Values, after: Values, ...changes: readonly Change[]) =>
+    replaceValues(before, { ...before, ...after }, ...changes);
 
   it.each<[Values, Values, string, string]>([
     [{}, { 'persistence.size': '40Gi' }, 'persistence.size: "20Gi"', 'Expand a volume'],
@@ -158,17 +173,11 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
     ],
     [{}, { 'persistence.dataLogDir.enabled': true }, 'dataLogDir.enabled: false', 'take a backup'],
   ])('from %j to %j is refused with the steps', async (before, after, kept, step) => {
-    const { stderr } = await upgrade(before, after);
-    expect(stderr).toContain(kept);
-    expect(stderr).toContain(step);
-    expect(stderr.includes('--cascade=orphan')).toBe(step !== 'take a backup');
+    const refusal = await upgrade(before, after);
+    expect(refusal).toContain(kept);
+    expect(refusal).toContain(step);
+    expect(refusal.includes('--cascade=orphan')).toBe(step !== 'take a backup');
   });
-
-  /** Like an upgrade without --reuse-values. */
-  async function forgetValues(before: Values, ...changes: readonly Change[]) {
-    const live = parseYamlDocuments(await renderChartTemplates(buildValuesFromPaths(before)));
-    return tryRenderChart({}, { extraArgs: await useUpgradeFlags(applyChanges(live, ...changes)) });
-  }
 
   it.each<[Values, string]>([
     [{ 'persistence.size': '50Gi' }, 'persistence.size: "50Gi"'],
@@ -181,21 +190,9 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
     [{ podManagementPolicy: 'OrderedReady', readiness: 'ruok' }, 'podManagementPolicy: "OrderedReady"'],
     [{ nameOverride: 'a', fullnameOverride: 'zoo-zookeeper' }, 'nameOverride: "a"'],
   ])('from %j back to the defaults is refused', async (before, kept) => {
-    const { stderr } = await forgetValues(before);
-    expect(stderr).toContain(kept);
-    expect(stderr).toContain('--reuse-values');
-  });
-
-  it.each<[string, Values, Change[], string]>([
-    ['its own size', { 'persistence.size': '50Gi' }, [], 'persistence.size: "50Gi"'],
-    ['a post-rendered class', {}, [[`${CLAIM}.spec.storageClassName`, 'fast']], ''],
-    ['a post-renderer', {}, [[`${CLAIM}.spec.accessModes`, ['ReadWriteOncePod']]], ''],
-    ['the defaults', {}, [], ''],
-  ])('to the defaults, from an earlier chart with %s', async (_, before, changes, kept) => {
-    expect(await forgetValues(before, ['StatefulSet metadata.annotations', {}], ...changes)).toMatchObject({
-      exitCode: kept === '' ? 0 : 1,
-      stderr: expect.stringContaining(kept),
-    });
+    const refusal = await replaceValues(before, {});
+    expect(refusal).toContain(kept);
+    expect(refusal).toContain('--reuse-values');
   });
 
   it.each<[string, Values, Values, Change[]]>([
@@ -252,14 +249,8 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
       { replicaCount: 5 },
       [],
     ],
-    [
-      'the StatefulSet was deleted first',
-      {},
-      { 'persistence.size': '40Gi' },
-      [['StatefulSet metadata', { name: 'other' }]],
-    ],
   ])('is accepted if %s', async (_, before, after, changes) => {
-    expect(await upgrade(before, after, ...changes)).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await upgrade(before, after, ...changes)).toBe('');
   });
 });
 
@@ -270,19 +261,17 @@ it.skipIf(HELM_PATH === '').each<[Values, Values, string]>([
   [{ persistence: { enabled: false } }, { persistence: { enabled: false }, fullnameOverride: 'zk' }, ''],
   [{ nameOverride: 'zk' }, {}, 'set fullnameOverride=zoo-zk.'],
 ])('an upgrade from %j to %j keeps the members on their PVCs: "%s"', async (before, after, refusal) => {
-  const extraArgs = await useUpgradeFlags(parseYamlDocuments(await renderChartTemplates(before)));
-  expect(await tryRenderChart(after, { extraArgs })).toMatchObject({
-    exitCode: refusal === '' ? 0 : 1,
-    stderr: expect.stringContaining(refusal),
-  });
+  expect(await replaceValues(before, after)).toEqual(refusal && expect.stringContaining(refusal));
 });
 
 it.skipIf(HELM_PATH === '')(
   'a parent chart may add a second ensemble, but not rename the first',
   async () => {
-    const extraArgs = await useUpgradeFlags(parseYamlDocuments(await renderChartTemplates({})));
-    const upgrade = async (zookeeper: Values) =>
-      (await tryRenderChart({}, { chartPath: createParentChart({ zookeeper }), extraArgs })).stderr;
+    const live = deploy(await renderPaths({}));
+    const upgrade = async (zookeeper: Values) => {
+      const { stdout } = await tryRenderChart({}, { chartPath: createParentChart({ zookeeper }) });
+      return (await runSafetyCheck(parseYamlDocuments(stdout), live)).refusal;
+    };
     expect(await upgrade({ nameOverride: 'second' })).toBe('');
     expect(await upgrade({ fullnameOverride: 'zk' })).toContain(
       'set zookeeper.fullnameOverride=zoo-zookeeper.',

@@ -19,28 +19,45 @@ async function renderWith(live: readonly object[], values: Values): Promise<Kube
   return extractObjects(parseYamlDocuments(stdout));
 }
 
-const READY_POD = {
-  apiVersion: 'v1',
-  kind: 'Pod',
-  metadata: { name: 'zoo-zookeeper-1' },
-  spec: { containers: [{ name: 'zookeeper', image: 'running' }] },
-  status: { containerStatuses: [{ name: 'zookeeper', ready: true }] },
-};
-
 describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
-  it('gives the members the token of the ServiceAccount that they already have, and changes nothing else', async () => {
-    for (const name of ['', 'mine']) {
-      const values = { serviceAccount: { name } };
-      const objects = await render({ ...values, ...MANAGED });
-      const readTemplate = (list: KubernetesObject[]) =>
-        valueAt(find(list, 'StatefulSet', 'zoo-zookeeper'), 'spec', 'template');
-      expect(readTemplate(objects)).toEqual(
-        readTemplate(await render({ ...values, automountServiceAccountToken: true })),
-      );
-      expect(listAt(find(objects, 'RoleBinding', 'zoo-zookeeper'), 'subjects')).toEqual([
-        { kind: 'ServiceAccount', name: name || 'default' },
-      ]);
-    }
+  it.each([
+    ['', 'zoo-zookeeper', true],
+    ['mine', 'mine', false],
+    ['default', 'default', false],
+  ])('with serviceAccount.name=%j, the members have the token of %s', async (name, account, isCreated) => {
+    const objects = await render({ serviceAccount: { name } });
+    expect(valueAt(find(objects, 'StatefulSet', 'zoo-zookeeper'), 'spec', 'template', 'spec')).toMatchObject({
+      serviceAccountName: account,
+      automountServiceAccountToken: true,
+    });
+    expect(find(objects, 'ServiceAccount', account) !== undefined).toBe(isCreated);
+    expect(listAt(find(objects, 'RoleBinding', 'zoo-zookeeper'), 'subjects')).toEqual([
+      { kind: 'ServiceAccount', name: account },
+    ]);
+  });
+
+  it.each<[Record<string, string>, Values, string[] | undefined]>([
+    [{ default: 'a' }, {}, ['a']],
+    [{ default: 'a', 'zoo-zookeeper': 'b' }, {}, ['a', 'b']],
+    [{ 'zoo-zookeeper': 'b' }, {}, undefined],
+    [{ default: 'a' }, { image: { pullSecrets: ['c'] } }, ['c']],
+    [{ default: 'a', mine: 'b' }, { serviceAccount: { name: 'mine' } }, undefined],
+  ])('with the pull Secrets %j on accounts and %j, the members name %j', async (attached, values, names) => {
+    const accounts = Object.entries(attached).map(([name, secret]) => ({
+      apiVersion: 'v1',
+      kind: 'ServiceAccount',
+      metadata: { name },
+      imagePullSecrets: [{ name: secret }],
+    }));
+    const set = find(await renderWith(accounts, values), 'StatefulSet', 'zoo-zookeeper');
+    expect(valueAt(set, 'spec', 'template', 'spec', 'imagePullSecrets')).toEqual(
+      names?.map((name) => ({ name })),
+    );
+  });
+
+  it('two values leave out every Role, Job and ServiceAccount', async () => {
+    const objects = await render({ managedUpgrades: { enabled: false }, safetyCheck: { enabled: false } });
+    expect(objects.filter(({ kind }) => /Role|Job|Deployment|ServiceAccount/.test(kind))).toEqual([]);
   });
 
   it('only the controller may delete pods, and a rollback has no hook', async () => {
@@ -74,9 +91,8 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     });
     expect(Object.fromEntries(commands)).toEqual({
       'zk-check': 'zk-entrypoint check --before-rollout --memory-limit=1Gi',
-      'zk-preflight': 'zk-entrypoint upgrade-step watch-image zk',
-      'zk-prepare': 'zk-entrypoint upgrade-step check-size zk --replicas=3 --observers=0',
-      'zk-rollback': 'zk-entrypoint upgrade-step check-rollback zk --replicas=3 --observers=0',
+      'zk-prepare': 'zk-entrypoint upgrade-step compare zk',
+      'zk-rollback': 'zk-entrypoint upgrade-step compare-rollback zk',
       'zk-rollout': 'zk-entrypoint controller zk --timeout=10m --observers=0',
       'zk-upgrade': 'zk-entrypoint upgrade-step wait-for-controller zk',
     });
@@ -111,23 +127,6 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     expect(await readChecksums({ observers: { replicaCount: 2 } })).not.toContain(plain);
   });
 
-  it('a Job with a deadline precedes the preflight pod, and needs only the image of a Ready member', async () => {
-    const objects = await renderWith([READY_POD], MANAGED);
-    const [job, pod] = ['Job', 'Pod'].map((kind) => find(objects, kind, 'zoo-zookeeper-preflight'));
-    const withWeight = (weight: string) => ({ annotations: { 'helm.sh/hook-weight': weight } });
-    expect(job).toMatchObject({
-      metadata: withWeight('-3'),
-      spec: {
-        activeDeadlineSeconds: 270,
-        template: { spec: { containers: Array(2).fill({ image: 'running' }) } },
-      },
-    });
-    expect(pod).toMatchObject({
-      metadata: withWeight('-2'),
-      spec: { containers: [{ image: 'running' }, { image: 'zk-entrypoint:3.9' }] },
-    });
-  });
-
   it.each([
     [{ enabled: true, whenScaled: 'Delete' }, true],
     [{ enabled: false, whenScaled: 'Delete' }, false],
@@ -137,9 +136,9 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     const readHook = (kind: string, suffix: string) =>
       stringAt(find(objects, kind, `zoo-zookeeper-${suffix}`), 'metadata', 'annotations', 'helm.sh/hook');
     expect(readHook('Job', 'rollback')).toBe(isChecked ? 'pre-rollback' : undefined);
-    expect(readHook('Job', 'prepare')).toBe('pre-upgrade');
+    expect(readHook('Job', 'prepare')).toBe('pre-install,pre-upgrade');
     for (const kind of ['ServiceAccount', 'Role', 'RoleBinding'])
-      expect(readHook(kind, 'upgrade')).toBe(isChecked ? 'pre-upgrade,pre-rollback' : 'pre-upgrade');
+      expect(readHook(kind, 'upgrade')).toBe(`pre-install,pre-upgrade${isChecked ? ',pre-rollback' : ''}`);
   });
 
   it('every pod that is no member has the pull Secrets, security context, placement and priority of the members', async () => {
@@ -172,8 +171,8 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
       );
       return /^(Pod|Job|CronJob|Deployment)$/.test(kind) ? [{ name: `${kind}/${name}`, pod, deadline }] : [];
     });
-    expect(pods).toHaveLength(10);
-    for (const { name, pod, deadline } of pods) {
+    expect(pods).toHaveLength(8);
+    for (const { pod, deadline } of pods) {
       expect(deadline).toBeGreaterThan(0);
       expect(pod).toMatchObject({
         metadata: {
@@ -192,7 +191,7 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
         },
       });
       expect(listAt(pod, 'spec', 'containers').at(-1)).toMatchObject({
-        imagePullPolicy: name === 'Job/zoo-zookeeper-preflight' ? 'IfNotPresent' : 'Always',
+        imagePullPolicy: 'Always',
         securityContext: { readOnlyRootFilesystem: true },
         resources: {
           requests: { memory: '128Mi' },
@@ -223,24 +222,6 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     expect(listWith('reader')).toEqual([...sets, 'Job/zoo-zookeeper-check']);
     expect(listWith('of-steps')).toContain('Deployment/zoo-zookeeper-rollout');
   });
-
-  it.each<[number, Values, number]>([
-    [1, {}, 1],
-    [3, {}, 0],
-    [1, { updateStrategy: { type: 'OnDelete' } }, 0],
-    [1, MANAGED, 0],
-  ])(
-    'with %d of 3 pods updated, an upgrade to %j exits with %d',
-    async (updatedReplicas, values, exitCode) => {
-      const set = find(await render(MANAGED), 'StatefulSet', 'zoo-zookeeper') as object;
-      const live = extractObjects([{ ...set, status: { replicas: 3, updatedReplicas } }]);
-      const extraArgs = [...(await useApiServer(live)), '--is-upgrade'];
-      expect(await tryRenderChart(values, { extraArgs })).toMatchObject({
-        exitCode,
-        stderr: exitCode === 0 ? '' : expect.stringContaining('is not complete'),
-      });
-    },
-  );
 });
 
 it.skipIf(KUBECTL_PATH === '')(

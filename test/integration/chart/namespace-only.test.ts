@@ -19,16 +19,11 @@ const SASL = { 'auth.client.enabled': true, 'auth.client.existingSecret': 'users
 const OPTIONAL_SASL = { ...SASL, 'auth.client.required': false };
 const OPEN = { 'networkPolicy.allowExternal': true };
 
-async function render(values: Values, extraArgs: readonly string[]) {
+async function render(values: Values, extraArgs: readonly string[] = []) {
   const { exitCode, stdout, stderr } = await tryRenderChart(buildValuesFromPaths(values), { extraArgs });
   if (exitCode !== 0) throw new Error(stderr);
   return extractObjects(parseYamlDocuments(stdout));
 }
-
-const install = async (values: Values, live: KubernetesObject[] = []) =>
-  render(values, await useApiServer(live));
-const upgrade = async (live: KubernetesObject[], values: Values) =>
-  render(values, [...(await useApiServer(live)), '--is-upgrade']);
 
 function describeSources(objects: KubernetesObject[]) {
   const policy = objects.find(({ kind, name }) => kind === 'NetworkPolicy' && name === 'zoo-zookeeper');
@@ -55,63 +50,38 @@ describe.skipIf(HELM_PATH === '')('the client ports', () => {
     [{ 'service.type': 'LoadBalancer' }, { client: 'everyone' }],
     [{ 'service.perMember.enabled': true, 'service.perMember.type': 'NodePort' }, { client: 'everyone' }],
     [{ 'service.perMember.internal': true }, { client: 'namespace' }],
-  ])('of a new installation with %j admit %j, also after an upgrade', async (values, sources) => {
-    const installed = await install(values);
-    expect(describeSources(installed)).toEqual(sources);
-    expect(describeSources(await upgrade(installed, values))).toEqual(sources);
-  });
-
-  it.each<[string, Values, Values]>([
-    ['was open', OPEN, {}],
-    ['had no policy', { 'networkPolicy.enabled': false }, {}],
-    ['required a login', SASL, { ...OPTIONAL_SASL, allowSecurityDowngrade: true }],
-  ])('of a release that %s stay open', async (_, before, after) => {
-    expect(describeSources(await upgrade(await install(before), after))).toEqual({ client: 'everyone' });
-  });
-
-  it('stay open if the installation adopts running members, or cannot see the cluster', async () => {
-    expect(describeSources(await install({}, await install(OPEN)))).toEqual({ client: 'everyone' });
-    expect(describeSources(await render({}, []))).toEqual({ client: 'everyone' });
-  });
-
-  it.each<[Values, Values, object]>([
+    [{ 'restore.from': 'latest' }, { client: 'namespace' }],
     [
-      { ...MUTUAL_TLS, 'service.disableBaseClientPort': true },
-      MUTUAL_TLS,
-      { client: 'namespace', tls: 'everyone' },
+      { ...MUTUAL_TLS, 'networkPolicy.allowExternal': 'namespace' },
+      { client: 'namespace', tls: 'namespace' },
     ],
-    [MUTUAL_TLS, TLS, { client: 'namespace', tls: 'everyone' }],
-    [OPEN, TLS, { client: 'everyone', tls: 'everyone' }],
-    [{}, TLS, { client: 'namespace', tls: 'namespace' }],
-  ])('after an upgrade from %j to %j admit %j', async (before, after, sources) => {
-    const upgraded = await upgrade(await install(before), { ...after, allowSecurityDowngrade: true });
-    expect(describeSources(upgraded)).toEqual(sources);
+  ])('with %j admit %j', async (values, sources) => {
+    expect(describeSources(await render(values))).toEqual(sources);
   });
 
-  it('stay open if the installation brings back an ensemble', async () => {
+  it('admit the same, whatever existed before', async () => {
     const claim = {
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
       metadata: { name: 'data-zoo-zookeeper-0' },
     };
-    for (const objects of [
-      await install({}, extractObjects([claim])),
-      await install({ 'restore.from': 'latest' }),
+    for (const live of [
+      [],
+      extractObjects([claim]),
+      await render(OPEN),
+      await render({ 'networkPolicy.enabled': false }),
     ])
-      expect(describeSources(objects)).toEqual({ client: 'everyone' });
+      for (const flags of [[], ['--is-upgrade']])
+        expect(describeSources(await render({}, [...(await useApiServer(live)), ...flags]))).toEqual({
+          client: 'namespace',
+        });
   });
 
-  it('of an installation that may not list objects admit the namespace', async () => {
-    const flags = await useApiServer([], { mayList: false });
-    expect(describeSources(await render({ listObjects: false }, flags))).toEqual({ client: 'namespace' });
-  });
-
-  it('are opened by the value that the notes name', async () => {
-    const flags = await useApiServer([]);
-    const { stdout } = await runHelm('install', 'zoo', CHART_PATH, ...flags);
-    const [, path = ''] = /admits only pods in the namespace default.*?--set (\S+)=true/s.exec(stdout) ?? [];
-    expect(describeSources(await upgrade(await install({}), { [path]: true }))).toEqual({
-      client: 'everyone',
-    });
+  it('are opened by the value that the notes name, and the notes claim no password', async () => {
+    const { stdout } = await runHelm('install', 'zoo', CHART_PATH, '--no-hooks', ...(await useApiServer([])));
+    const notes = stdout.split('NOTES:')[1] ?? '';
+    const [, path = ''] = /admits only pods in the namespace default.*?--set (\S+)=true/s.exec(notes) ?? [];
+    expect(describeSources(await render({ [path]: true }))).toEqual({ client: 'everyone' });
+    expect(notes).not.toContain('password');
   });
 });

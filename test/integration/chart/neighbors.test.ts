@@ -10,15 +10,16 @@ import {
   matchesSelector,
 } from '../../../src/manifest/objects/objects.ts';
 import { listAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
-import { HELM_PATH, renderChartTemplates, tryRenderChart } from '../../support/helm.ts';
+import { HELM_PATH, renderChartTemplates } from '../../support/helm.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
+import { runSafetyCheck } from '../../unit/controller/namespace.ts';
 import {
   KUBERNETES_MANIFESTS_DIR,
   listFindings,
   loadTutorialManifest,
   parseYamlDocuments,
 } from '../../unit/manifest/manifests.ts';
-import { buildOverlay, KUBECTL_PATH, kustomize, useApiServer } from './rendered.ts';
+import { buildOverlay, KUBECTL_PATH, kustomize } from './rendered.ts';
 
 const OWN_PODS = { resources: ['base'], components: ['components/network-policy', 'components/own-pods'] };
 const renderRelease = async (values = {}) =>
@@ -47,9 +48,24 @@ function listSelections(objects: readonly KubernetesObject[]): string[] {
 function expectOnlyOwnPods(objects: readonly KubernetesObject[]): void {
   const selections = listSelections(objects);
   expect(selections.length).toBeGreaterThanOrEqual(7);
-  // The policy for the pod of `helm test` must select no member at all.
+  // The policies for the Jobs and the pod of `helm test` must select no member at all.
   for (const line of selections)
-    expect(line).toMatch(line.includes('-sanity:') ? /: $/ : /^(\S+?)(-client|-headless)?: \1$/);
+    expect(line).toMatch(
+      /-(sanity|check|upgrade|rollout):/.test(line) ? /: $/ : /^(\S+?)(-client|-headless)?: \1$/,
+    );
+}
+
+async function refuseBeside(
+  live: readonly KubernetesObject[],
+  flags: readonly string[] = [],
+): Promise<string> {
+  const rendered = parseYamlDocuments(await renderChartTemplates({}, flags));
+  return (
+    await runSafetyCheck(
+      rendered,
+      live.map(({ tree }) => tree),
+    )
+  ).refusal;
 }
 
 const listSharedServices = async (objects: readonly KubernetesObject[]) =>
@@ -93,19 +109,14 @@ describe.skipIf(HELM_PATH === '' || KUBECTL_PATH === '')('two ensembles in one n
     expect(await listSharedServices([...base, ...(await renderRelease())])).toContainEqual(
       expect.stringContaining('Service/zk-client'),
     );
-    const extraArgs = await useApiServer(base);
-    const { exitCode, stderr } = await tryRenderChart({}, { extraArgs });
-    expect([exitCode, stderr]).toEqual([
-      1,
-      expect.stringContaining('the Service zk-client of the StatefulSet zk'),
-    ]);
+    const refusal = await refuseBeside(base);
+    expect(refusal).toContain('the Service zk-client of the StatefulSet zk');
 
-    const remedy = /--set \S+/.exec(stderr)?.[0].split(' ') ?? [];
-    const renamed = await tryRenderChart({}, { extraArgs: [...extraArgs, ...remedy] });
-    expectOnlyOwnPods([...base, ...extractObjects(parseYamlDocuments(renamed.stdout))]);
-    expect(await tryRenderChart({}, { extraArgs: [...extraArgs, '--is-upgrade'] })).toMatchObject({
-      exitCode: 0,
-    });
+    const remedy = /--set \S+/.exec(refusal)?.[0].split(' ') ?? [];
+    const renamed = parseYamlDocuments(await renderChartTemplates({}, remedy));
+    expectOnlyOwnPods([...base, ...extractObjects(renamed)]);
+    expect(await refuseBeside(base, remedy)).toBe('');
+    expect(await refuseBeside([...base, ...(await renderRelease())])).toBe('');
   });
 
   it.each<[string, () => KubernetesObject[]]>([
@@ -117,7 +128,7 @@ describe.skipIf(HELM_PATH === '' || KUBECTL_PATH === '')('two ensembles in one n
     ],
   ])('Helm installs beside %s', async (_, listLive) => {
     const live = listLive();
-    expect(await tryRenderChart({}, { extraArgs: await useApiServer(live) })).toMatchObject({ exitCode: 0 });
+    expect(await refuseBeside(live)).toBe('');
     expect(
       await listSharedServices([...live, ...(await renderRelease({ observers: { replicaCount: 2 } }))]),
     ).toEqual([]);

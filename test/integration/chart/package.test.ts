@@ -97,26 +97,26 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
   it.each([
     [
       'how to connect and scale',
-      '',
+      'managedUpgrades.enabled=false',
       ['zoo-zookeeper.shop.svc.cluster.local:2181', 'replicaCount=5', 'scale 3'],
     ],
-    ['how to add one member at a time to a static ensemble', 'membership=static', ['replicaCount=4']],
     [
-      'how to get the plugin',
-      '',
-      ['kubectl zk status zoo-zookeeper -n shop', 'set managedUpgrades.enabled=true'],
+      'how to add one member at a time to a static ensemble',
+      'membership=static,managedUpgrades.enabled=false',
+      ['replicaCount=4'],
     ],
+    ['how to get the plugin', '', ['kubectl zk status zoo-zookeeper -n shop']],
     [
       'how to reach the observers',
       'service.perMember.internal=true,observers.replicaCount=1',
       ['observers:\n  zoo-zookeeper.shop.svc.cluster.local:2181'],
     ],
-    ['how to change a managed ensemble', 'managedUpgrades.enabled=true', ['edit the values and upgrade']],
+    ['how to change a managed ensemble', '', ['edit the values and upgrade']],
     ['that data is lost without a volume', 'persistence.enabled=false', ['WARNING: persistence.enabled']],
     [
       'that the API server must be reachable',
-      'rbac.create=true,networkPolicy.allowExternalEgress=false',
-      ['WARNING: rbac.create'],
+      'networkPolicy.allowExternalEgress=false',
+      ['WARNING: the members need the Kubernetes API'],
     ],
   ])(
     'the notes that helm install prints give the advice that fits the chosen values (advice: %s)',

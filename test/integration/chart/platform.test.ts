@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { extractObjects } from '../../../src/manifest/objects/objects.ts';
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { createClaimReader } from '../../../src/plugin/backup-job.ts';
 import { readDocumentedBlocks } from '../../support/cluster/documentation.ts';
@@ -17,7 +16,7 @@ import {
 import { findPodSecurityViolations, listPods } from '../../support/kubernetes-schemas.ts';
 import { createParentChart } from '../../support/parent-chart.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { buildOverlay, KUBECTL_PATH, listKustomizations, type Overlay, useApiServer } from './rendered.ts';
+import { buildOverlay, KUBECTL_PATH, listKustomizations, type Overlay } from './rendered.ts';
 
 type Pod = ReturnType<typeof listPods>[number];
 
@@ -126,26 +125,6 @@ describe.skipIf(HELM_PATH === '')('every pod of the chart', () => {
       ({ kind }) => kind === 'StatefulSet',
     );
     expect(listAt(member?.spec, 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
-  });
-
-  it.each([
-    ['registry.example/zk@sha256:', true],
-    // An image that was imported into the node cannot be found by this name.
-    ['import-2026-01-31@sha256:', false],
-    ['sha256:', false],
-  ])('is pinned in the upgrade that introduces digests (the members run %s)', async (prefix, isUsed) => {
-    const imageID = prefix + 'cd'.repeat(32);
-    const member = {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name: 'zoo-0' },
-      spec: { containers: [{ name: 'zookeeper', image: 'registry.example/zk:3.9' }] },
-      status: { containerStatuses: [{ name: 'zookeeper', ready: true, imageID }] },
-    };
-    const flags = await useApiServer(extractObjects([member]));
-    const pods = await renderPods(readValues('Quotas and admission policies'), ...flags, '--is-upgrade');
-    for (const image of readImages(pods)) expect(image).toMatch(PINNED);
-    expect(readImages(pods).includes(imageID)).toBe(isUsed);
   });
 
   it.each(['podAnnotations', 'commonAnnotations'])(

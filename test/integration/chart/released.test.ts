@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
+import { checkPreviousUpgrade } from '../../../src/controller/hooks/previous-chart.ts';
 import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/manifest/objects/objects.ts';
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import { CHART_PATH, fetchToolOrSkip, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
@@ -56,6 +58,7 @@ function expectCompatible(commit: string, released: KubernetesObject[], current:
   for (const name of ADDED_VARIABLES)
     if (!listReleasesSince('46140bbc').includes(commit) && before?.variables[name] === undefined)
       delete after?.variables[name];
+  delete after?.variables['QUORUM_LOGIN_SOURCE'];
   expect(after, commit).toEqual(before);
 
   const oldPodLabels = Object.fromEntries(
@@ -223,7 +226,7 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
       expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
   });
 
-  it.each(listReleasesSince('081c2795'))('`--reuse-values` works with the defaults of %s', async (commit) => {
+  it.each(RELEASED_COMMITS.slice(-1))('`--reuse-values` works with the defaults of %s', async (commit) => {
     // That flag replaces the new chart's defaults with those of the installed one.
     const chart = createTempDirectory();
     cpSync(CHART_PATH, chart, { recursive: true });
@@ -237,11 +240,36 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
 
   it('with listObjects: false, Helm needs no permission to list objects', async () => {
     const values = { extraEnvVarsCM: 'mine' };
-    const flags = await useApiServer(await render(values, CHART_PATH), { mayList: false });
-    for (const extraArgs of [flags, [...flags, '--is-upgrade']]) {
-      expect((await tryRenderChart(values, { extraArgs })).stderr).toContain('error calling lookup');
-      await render({ ...values, listObjects: false }, CHART_PATH, extraArgs);
-    }
+    const flags = [...(await useApiServer([], { mayList: false })), '--is-upgrade'];
+    expect((await tryRenderChart(values, { extraArgs: flags })).stderr).toContain('error calling lookup');
+    await render({ ...values, listObjects: false }, CHART_PATH, flags);
+  });
+
+  it("the hooks of the latest release's chart still run in this image", async () => {
+    const chart = join(releasesDir, 'ca9f6d28', 'chart');
+    const managed = { managedUpgrades: { enabled: true } };
+    const sasl = { auth: { client: { enabled: true, existingSecret: 'users' } } };
+    const sync = async (live: KubernetesObject[]) => {
+      const objects = await render(managed, chart);
+      const created: string[] = [];
+      const items = live.filter(({ kind }) => kind === 'StatefulSet').map(({ tree }) => tree);
+      const cluster = {
+        get: async () => parseResources({ items }),
+        createSecret: (name: string) => created.push(name),
+      };
+      const variables = readEnvironment(objects, objects, 'zoo-zookeeper-prepare');
+      await checkPreviousUpgrade(
+        { cluster, now: Date.now } as never,
+        'zoo-zookeeper',
+        { voters: 3, observers: 0 },
+        variables,
+        '',
+      );
+      return created;
+    };
+    expect(await sync([])).toEqual(['zoo-zookeeper-quorum-password']);
+    expect(await sync(await render(managed, chart))).toEqual([]);
+    await expect(sync(await render({ ...managed, ...sasl }, chart))).rejects.toThrow('auth.client.enabled');
   });
 
   it('an upgrade to values without ConfigMaps of settings still lists the kept ones', async () => {

@@ -10,7 +10,12 @@ import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
 import { resolveContainerEnvironment } from '../../../src/manifest/pods/environment.ts';
-import { fetchToolOrSkip } from '../../support/helm.ts';
+import {
+  buildValuesFromPaths,
+  fetchToolOrSkip,
+  renderChartTemplates,
+  type Values,
+} from '../../support/helm.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 
@@ -59,6 +64,11 @@ export function readEnvironment(
     podName: `${name}-0`,
   });
   return Object.fromEntries([...variables].map(([variable, { text }]) => [variable, text]));
+}
+
+/** Renders values whose keys are dotted paths. */
+export async function renderPaths(values: Values): Promise<YamlValue[]> {
+  return parseYamlDocuments(await renderChartTemplates(buildValuesFromPaths(values)));
 }
 
 const KINDS = {

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkRollback } from '../../../src/controller/hooks/check.ts';
 import { planRollOut, type RollOutInput } from '../../../src/controller/plan-roll-out.ts';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
@@ -9,8 +8,8 @@ import { formatDeclaredSteps } from '../../../src/operations/upgrade-status/ca-s
 import { describeAuthorities } from '../../../src/operations/upgrade-status/controller-state.ts';
 import { CHART_PATH, HELM_PATH, runHelm } from '../../support/helm.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../support/openssl.ts';
+import { createSecret, runSafetyCheck } from '../../unit/controller/namespace.ts';
 import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { useApiServer } from './rendered.ts';
 
 const openssl = createOpensslWorkspace();
 
@@ -62,48 +61,31 @@ async function observe(declared: string, running: readonly string[]): Promise<Ro
   return { voters: sets[0], sets, pausedSets: [], ensemble: { pods } } as never;
 }
 
-/** Runs the check of the revision `to`, with what its hook passes. */
-async function rollBack(from: string, to: string, running = from): Promise<void> {
-  const [container] = listAt(
-    find(await render(to), 'Job', 'zk-rollback'),
-    'spec',
-    'template',
-    'spec',
-    'containers',
-  );
-  expect(valueAt(container, 'command')).toContain('--replicas=255');
-  const variable = listAt(container, 'env').find((each) => valueAt(each, 'name') === 'UPGRADE_CA_STEPS');
-  const { sets, ensemble } = await observe(from, Array(3).fill(running));
-  const cluster = { get: async () => ({ statefulsets: sets, pods: ensemble.pods }) };
-  const session = {
-    cluster,
-    caSteps: valueAt(variable, 'value'),
-    targetFlags: '',
-    now: Date.now,
-    print() {},
-  };
-  await checkRollback(session as never, 'zk', { voters: 255, observers: 0 }, 'zk');
+/** Runs the safety check of the revision `to`. `updatedReplicas` pods have the step `running`, and the others the first one. */
+async function check(
+  event: string,
+  from: string,
+  to: string,
+  { updatedReplicas = 3, secrets = {}, running = from } = {},
+) {
+  const [updated, outdated] = [listPods(await render(running)), listPods(await render('quorumCa 1 done'))];
+  const live = [
+    ...(await render(from))
+      .filter(({ kind }) => /^(StatefulSet|Service|NetworkPolicy)$/.test(kind))
+      .map(({ tree }) => tree),
+    ...updated.slice(0, updatedReplicas),
+    ...outdated.slice(updatedReplicas),
+    ...Object.entries(secrets).map(([name, text]) =>
+      createSecret(name, { 'ca.crt': String(text), 'tls.key': String(text) }),
+    ),
+  ];
+  const rendered = (await render(to)).map(({ tree }) => tree);
+  const { refusal } = await runSafetyCheck(rendered, live, { event });
+  if (refusal !== '') throw new Error(refusal);
 }
 
-async function upgrade(from: string, to: string, { updatedReplicas = 3, secrets = {}, running = from } = {}) {
-  const set = { ...(find(await render(from), 'StatefulSet', 'zk') as object), status: { updatedReplicas } };
-  const live = Object.entries(secrets).map(([name, text]) => {
-    const content = Buffer.from(String(text)).toString('base64');
-    return {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name },
-      data: { 'ca.crt': content, 'tls.key': content },
-    };
-  });
-  return render(
-    to,
-    '--is-upgrade',
-    ...(await useApiServer(
-      extractObjects([set, ...live, ...listPods(await render(running))] as YamlValue[]),
-    )),
-  );
-}
+const upgrade = check.bind(null, 'pre-upgrade');
+const rollBack = (from: string, to: string, running = from) => check('pre-rollback', from, to, { running });
 
 describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
   it.each([
@@ -158,13 +140,13 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
     ['quorumCa 2 issue', 'quorumCa 2 issue', 1],
     ['quorumCa 2 issue', 'quorumCa 2 trust', 1],
   ])('allows going from %s to %s with %i updated pods', async (from, to, updatedReplicas) => {
-    expect(await upgrade(from, to, { updatedReplicas })).not.toEqual([]);
+    await expect(upgrade(from, to, { updatedReplicas })).resolves.toBeUndefined();
   });
 
   it.each([
-    ['clientsCa 1 done', 'clientsCa 2 done', 3, /set \S+generation=2,\S+stage=create first/],
-    ['quorumCa 2 trust', 'quorumCa 2 done', 3, /set \S+generation=2,\S+stage=issue first/],
-    ['quorumCa 2 done', 'quorumCa 1 done', 3, /zk has \S+generation=2,\S+stage=done\. Keep that/],
+    ['clientsCa 1 done', 'clientsCa 2 done', 3, /beginning with \S+generation=2,\S+stage=create\./],
+    ['quorumCa 2 trust', 'quorumCa 2 done', 3, /beginning with \S+generation=2,\S+stage=issue\./],
+    ['quorumCa 2 done', 'quorumCa 1 done', 3, /Upgrade with \S+generation=2,\S+stage=done, which/],
     ['quorumCa 2 trust', 'quorumCa 2 issue', 2, /repeat the upgrade with \S+generation=2,\S+stage=trust/],
   ])('refuses going from %s to %s with %i updated pods', async (from, to, updatedReplicas, message) => {
     await expect(upgrade(from, to, { updatedReplicas })).rejects.toThrow(message);
@@ -185,7 +167,7 @@ describe.skipIf(HELM_PATH === '')('the replacement of a private CA', () => {
     ['quorumCa 2 trust', 'quorumCa 2 issue', 'quorumCa 1 done'],
   ])('refuses a rollback from %s to %s', async (from, to, running = from) => {
     await expect(rollBack(from, to, running)).rejects.toThrow(
-      /could be locked out.*status=pending-rollback/s,
+      /(skips a stage|cannot go back|let it finish).*status=pending-rollback/s,
     );
   });
 

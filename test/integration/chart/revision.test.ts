@@ -116,7 +116,7 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
     };
     const flags = [...(await useApiServer(await render(values))), '--is-upgrade'];
     const job = extractObjects(parseYamlDocuments(await renderChartTemplates(values, flags))).find(
-      ({ kind }) => kind === 'Job',
+      ({ kind, name }) => kind === 'Job' && name.endsWith('-check'),
     );
     const template = valueAt(job?.tree, 'spec', 'template');
     expect(template).toMatchObject({

@@ -41,7 +41,9 @@ describe.skipIf([HELM_PATH, HELM_3_PATH, KUBECTL_PATH].includes(''))(
           return `${stdout}\n`;
         };
         const installed = parseYamlDocuments(await render([]));
-        const upgraded = await render([...(await useApiServer(extractObjects(installed))), '--is-upgrade']);
+        // Only with a cluster does the check of the settings know that the members' account exists.
+        const live = extractObjects(installed).filter(({ kind }) => kind !== 'ServiceAccount');
+        const upgraded = await render([...(await useApiServer(live)), '--is-upgrade']);
         expect(parseYamlDocuments(upgraded)).toEqual(installed);
 
         const directory = createTempDirectory();
@@ -53,8 +55,8 @@ describe.skipIf([HELM_PATH, HELM_3_PATH, KUBECTL_PATH].includes(''))(
   },
 );
 
-// `helm template` always renders the first revision. test/e2e/cluster/rollback.test.ts covers the one exception.
-it('no template reads the revision, except to keep a backup PVC as an earlier chart has rendered it', () => {
+// `helm template` always renders the first revision.
+it('no template reads the revision', () => {
   const directory = join(CHART_PATH, 'templates');
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.includes('.'),
@@ -64,5 +66,5 @@ it('no template reads the revision, except to keep a backup PVC as an earlier ch
       (line) => `${name}: ${line}`,
     ),
   );
-  expect(uses).toEqual(['_backup.tpl: {{- if eq .root.Release.Revision 2 }}']);
+  expect(uses).toEqual([]);
 });

@@ -43,6 +43,9 @@ export const CHART_IMAGE_FLAGS = Object.entries(IMAGE).map(
   ([key, value]) => `--set-string=image.${key}=${value}`,
 );
 
+/** For tests in which Kubernetes or the plugin replaces the pods. */
+export const UNMANAGED_FLAGS = [...CHART_IMAGE_FLAGS, '--set=managedUpgrades.enabled=false'];
+
 /** A ZooKeeper StatefulSet in a test namespace. The default names are those of `image/kubernetes/base`. */
 export class Ensemble {
   readonly namespace: Namespace;

@@ -14,12 +14,15 @@ export function useHelm(namespace: Namespace, version: 3 | 4): void {
 }
 
 /** The members may share a node, so that five of them fit. */
-export const MANAGED_FLAGS = [
+export const SMALL_FLAGS = [
   ...CHART_IMAGE_FLAGS,
-  '--set=fullnameOverride=zk,managedUpgrades.enabled=true,podAntiAffinityPreset=soft,resources.requests.cpu=100m',
+  '--set=fullnameOverride=zk,podAntiAffinityPreset=soft,resources.requests.cpu=100m',
   // The optimizing compiler takes a third of the CPU time of a server that runs for only a few minutes.
   '--set=jvmFlags=-XX:TieredStopAtLevel=1',
 ];
+
+/** In the previous chart, managed upgrades are off by default. */
+export const MANAGED_FLAGS = [...SMALL_FLAGS, '--set=managedUpgrades.enabled=true'];
 
 const CONTROLLER_PODS = '--selector=zk-upgrade-of=zk,app.kubernetes.io/component=rollout';
 

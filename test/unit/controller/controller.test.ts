@@ -134,6 +134,20 @@ describe('the controller', () => {
     expect((await runForAnHour(voters)).records).toMatchObject([{ state: 'complete', caSteps: 'client=1' }]);
   });
 
+  it('keeps the accepted stage of a CA in the record while the next one rolls out', async () => {
+    const voters = await createSettled();
+    storeRecord(voters, { version: '/1', state: 'complete', caSteps: 'client=1' });
+    Object.assign(voters, {
+      generation: 2,
+      revision: 'new',
+      annotations: { 'zk-entrypoint/client-ca-step': '2' },
+    });
+    const { records } = await runForAnHour(voters);
+    const running = records.filter(({ state }) => state === 'running');
+    expect(new Set(running.map(({ caSteps }) => caSteps))).toEqual(new Set(['client=1']));
+    expect(records.at(-1)).toMatchObject({ state: 'complete', caSteps: 'client=2' });
+  });
+
   it('is not Ready before the StatefulSet of its observers exists', async () => {
     const { readyMinute } = await runForAnHour(await createSettled(), {}, { hasObservers: true });
     expect(readyMinute).toBeUndefined();

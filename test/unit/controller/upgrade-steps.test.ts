@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { CHART_VALUES, nameChartValues } from '../../../src/controller/hooks/chart-values.ts';
-import { waitForImage } from '../../../src/controller/hooks/wait.ts';
 import { createFinding } from '../../../src/findings/finding.ts';
 import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import { findEnsemble } from '../../../src/operations/cluster/select-ensemble.ts';
@@ -160,13 +159,19 @@ it('`status` needs no permission for Jobs if the pod exists', async () => {
   expect(await describeStatus([job(), NO_IMAGE], 'jobs')).toContain('zk:typo');
 });
 
-it.each([
-  [NO_NODE, 200_000],
-  [NO_IMAGE, 20_000],
-])('the hooks outlast a delay that passes', async (delayed, delayMs) => {
-  const createLater = (items: object[]) =>
-    createSession((nowMs) => (nowMs < delayMs ? [job(), delayed] : items));
-  await expect(waitForImage(createLater([pod('Running', {})]), 'zk', 'job0-a')).resolves.toBeUndefined();
+it('`status` says how to go on without a check that cannot run, but not after a refusal', async () => {
+  expect(await describeStatus([job(), QUOTA])).toContain('--no-hooks');
+  expect(await describeStatus([job('Failed'), FAILED])).not.toContain('--no-hooks');
+});
+
+it("`status` shows a refused rename, but not another ensemble's Job", async () => {
+  const labels = { 'zk-upgrade-of': 'zk-zookeeper', 'app.kubernetes.io/component': 'upgrade' };
+  const items = [job('Failed'), FAILED].map((item) => ({ ...item, metadata: { ...item.metadata, labels } }));
+  expect(await describeStatus(items)).toMatch(
+    /^An installation or upgrade of zk-zookeeper has failed.*on hold/s,
+  );
+  const other = { kind: 'StatefulSet', metadata: { name: 'zk-zookeeper' }, spec: {} };
+  expect(await describeStatus([...items, other])).toBe('');
 });
 
 it('a failed check names the chart values, which all exist', () => {

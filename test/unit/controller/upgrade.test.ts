@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkRollback, checkUpgrade } from '../../../src/controller/hooks/check.ts';
+import { checkPreviousRollback } from '../../../src/controller/hooks/previous-chart.ts';
+import { checkSize } from '../../../src/controller/hooks/size.ts';
 import { rollOut } from '../../../src/controller/roll-out.ts';
 import { describeOutdatedPods } from '../../../src/operations/cluster/outdated-pods.ts';
 import { restart } from '../../../src/operations/restart.ts';
@@ -316,7 +317,7 @@ describe('pods whose data is deleted with them', () => {
 
 describe('the Job before a rollback that can delete PVCs', () => {
   const check = (voters: Voters, count: number) =>
-    checkRollback(voters.session, 'zk', { voters: count, observers: 0 }, 'shop');
+    checkPreviousRollback(voters.session, 'zk', { voters: count, observers: 0 }, { UPGRADE_RELEASE: 'shop' });
 
   it.each<[string, State[], number, Partial<Voters>]>([
     ['a healthy scale-down', ['serving', 'serving', 'serving'], 1, {}],
@@ -351,7 +352,7 @@ describe('the Job before a rollback that can delete PVCs', () => {
 
 describe('the Job before a managed upgrade', () => {
   const check = (voters: Voters, count: number, name = 'zk') =>
-    checkUpgrade(voters.session, name, { voters: count, observers: 0 });
+    checkSize(voters.session, name, { voters: count, observers: 0 });
 
   it.each<[number, number, Partial<Voters>]>([
     [3, 1, {}],

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 
 it('`kubectl zk status` names the eviction of a pod that has been replaced', async () => {
   const namespace = await useNamespace('eviction');
   const values = ['fullnameOverride=zk', 'replicaCount=1', 'resources.limits.ephemeral-storage=60Mi'];
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, `--set=${values.join()}`);
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, `--set=${values.join()}`);
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   await ensemble.waitUntilHealthy(1);
   const [original] = await ensemble.pods();

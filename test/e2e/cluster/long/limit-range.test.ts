@@ -32,8 +32,11 @@ it('status names the values that a LimitRange rejects, and every pod runs with t
     '--set=resources.requests.cpu=500m',
   ];
   await expect(namespace.helm('install', 'zk', 'chart', '--timeout=10s', ...flags)).rejects.toThrow(
-    'zk-upgrade',
+    'zk-prepare',
   );
+  await expectStatus(/zk-prepare.*ratio.*set managedUpgrades\.resources;/s);
+  await namespace.helm('upgrade', 'zk', 'chart', '--no-hooks', ...flags);
+  await namespace.kubectl('delete', 'job/zk-prepare');
   await expectStatus(/member's pod cannot be created.*ratio.*set resources;/s);
 
   await limitRatios(4);

@@ -117,8 +117,8 @@ it('an upgrade whose checks fit on no node fails before Helm times out, and chan
   const uids = await release.uids();
   expect(await release.tryUpgrade('--timeout=30m', '--set=nodeSelector.pool=none')).toEqual({
     isDone: false,
-    output: expect.stringContaining('zk-preflight'),
+    output: expect.stringContaining('zk-prepare'),
   });
-  expect(await release.describe()).toMatch(/has failed in the Job zk-preflight:\s+.*node affinity\/selector/);
+  expect(await release.describe()).toMatch(/has failed in the Job zk-prepare:\s+.*node affinity\/selector/);
   expect(await release.uids()).toEqual(uids);
 });

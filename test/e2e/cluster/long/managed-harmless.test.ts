@@ -34,7 +34,9 @@ it.each(HELM_VERSIONS)(
     await release.rollBack(1);
 
     const pullFailure = /Cannot pull the image \S+:3\.9\.77.*Correct image\.tag/s;
-    expect(await release.tryUpgrade('--set-string=image.tag=3.9.77')).toEqual(failsWith(pullFailure));
+    expect(await release.tryUpgrade('--set-string=image.tag=3.9.77', '--timeout=40s')).toEqual(
+      failsWith(/zk-prepare/),
+    );
     expect(await release.describe()).toMatch(pullFailure);
 
     // The check judges the members' memory limit, and not its own.
@@ -48,11 +50,11 @@ it.each(HELM_VERSIONS)(
     await eventually(async () => expect(await namespace.kubectl('get', 'quota', 'team')).toMatch(/pods: \d/));
     const overQuota = release.tryUpgrade('--atomic', '--set=logLevel=WARN');
     await eventually(async () =>
-      expect(await release.describe()).toMatch(/cannot start the Job zk-preflight:\s+.*exceeded quota/),
+      expect(await release.describe()).toMatch(/cannot start the Job zk-prepare:\s+.*exceeded quota/),
     );
     // managed-controller.test.ts waits for the real deadline.
-    await namespace.kubectl('patch', 'job', 'zk-preflight', '--patch={"spec":{"activeDeadlineSeconds":1}}');
-    expect(await overQuota).toEqual(failsWith(/has been rolled back.*zk-preflight/s));
+    await namespace.kubectl('patch', 'job', 'zk-prepare', '--patch={"spec":{"activeDeadlineSeconds":1}}');
+    expect(await overQuota).toEqual(failsWith(/has been rolled back.*zk-prepare/s));
     expect(await release.helmStatus()).toBe('deployed');
     await namespace.kubectl('delete', 'quota', 'team');
     await expectUnchanged();

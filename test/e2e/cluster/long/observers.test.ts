@@ -3,11 +3,11 @@ import { readDocumentedCommands } from '../../../support/cluster/documentation.t
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { listJvms } from '../../../support/cluster/restore.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 
 it('observers scale in both directions and down to zero, with and without rbac.create, and no voter restarts', async () => {
   const namespace = await useNamespace('observers');
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=rbac.create=true');
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, '--set=rbac.create=true');
   const ensemble = new Ensemble(namespace, { name: 'zk-zookeeper', service: 'zk-zookeeper' });
   await ensemble.waitUntilHealthy();
   const [writer, jvms] = [await useWriter(ensemble), await listJvms(ensemble)];
@@ -61,7 +61,7 @@ it('observers scale in both directions and down to zero, with and without rbac.c
 
 it('`kubectl zk scale` shrinks observers that have never joined, and removes one whose server is down', async () => {
   const namespace = await useNamespace('broken-observers');
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS);
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS);
   const ensemble = new Ensemble(namespace, { name: 'zk-zookeeper', service: 'zk-zookeeper' });
   await ensemble.waitUntilHealthy();
   const [writer, jvms] = [await useWriter(ensemble), await listJvms(ensemble)];

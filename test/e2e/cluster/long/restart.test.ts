@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 
 /** Runs `kubectl zk restart`, and returns the pods in the order in which it restarted them. */
@@ -12,7 +12,7 @@ async function restart(namespace: Namespace, ...args: readonly string[]): Promis
 
 async function installChart(prefix: string, ...flags: readonly string[]): Promise<Ensemble> {
   const namespace = await useNamespace(prefix);
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', ...flags);
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, '--set=fullnameOverride=zk', ...flags);
   return new Ensemble(namespace, { service: 'zk' });
 }
 

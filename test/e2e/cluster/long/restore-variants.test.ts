@@ -5,14 +5,14 @@ import { readDocumentedCommands } from '../../../support/cluster/documentation.t
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { collectWrites, expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 
 /** The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it. */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 
 async function installChart(prefix: string, ...flags: readonly string[]): Promise<Ensemble> {
   const namespace = await useNamespace(prefix);
-  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', ...flags);
+  await namespace.helm('install', 'zk', 'chart', ...UNMANAGED_FLAGS, '--set=fullnameOverride=zk', ...flags);
   return new Ensemble(namespace, { service: 'zk' });
 }
 

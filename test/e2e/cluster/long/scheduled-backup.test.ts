@@ -10,12 +10,12 @@ import {
   restore,
 } from '../../../support/cluster/restore.ts';
 import { eventually, IMAGE_NAME } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 
 /** The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it. */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
-const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'];
+const CHART_FLAGS = [...UNMANAGED_FLAGS, '--set=fullnameOverride=zk', '--wait'];
 const CLAIM_FLAGS = `--pvc zk-backup --image ${IMAGE_NAME}-backup`;
 /** The tests start each backup themselves. One from the schedule would add an archive, depending on the time of day. */
 const BACKUP_FLAG = '--set=backup.enabled=true,backup.suspend=true';
@@ -145,7 +145,7 @@ it('if the Helm value restore.from names a missing archive, the members do not s
 
 it('the archives on a backup PVC from the previous chart version survive a `helm upgrade` that switches to remote storage, and a `helm rollback`', async () => {
   const namespace = await useNamespace('backup-upgrade');
-  const single = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--set=replicaCount=1'];
+  const single = [...UNMANAGED_FLAGS, '--set=fullnameOverride=zk', '--set=replicaCount=1'];
   const enabled = ['--reuse-values', BACKUP_FLAG, `--set=backup.image=${IMAGE_NAME}-backup`];
   const previousChart = join(PREVIOUS_FILES, 'chart');
   const ensemble = new Ensemble(namespace, { service: 'zk' });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import { Ensemble, UNMANAGED_FLAGS } from '../../../support/cluster-ensemble/ensemble.ts';
 import type { Writer } from '../../../support/cluster-ensemble/writer.ts';
 
 const BAD_SETTINGS = { ZK_EXTRA_CONFIG: 'snapCount=many' };
@@ -37,7 +37,7 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
     'install',
     'zk',
     'chart',
-    ...CHART_IMAGE_FLAGS,
+    ...UNMANAGED_FLAGS,
     '--set=fullnameOverride=zk,upgradeCheck.enabled=true,extraEnvVarsCM=more,maxClientCnxns=50',
   );
   const ensemble = new Ensemble(namespace, { service: 'zk' });

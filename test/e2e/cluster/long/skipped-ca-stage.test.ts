@@ -39,9 +39,9 @@ it("no rollback or sync skips a stage of the clients' CA or drops TLS, and statu
     'allowSecurityDowngrade',
   );
 
-  await syncLikeArgoCd(namespace, await render('--set=tls.certManager.clientsCa.stage=done'), {
-    isTerminated: true,
-  });
+  const skipped = await render('--set=tls.certManager.clientsCa.stage=done');
+  await expect(syncLikeArgoCd(namespace, skipped)).rejects.toThrow('skips a stage');
+  await syncLikeArgoCd(namespace, skipped, { isTerminated: true, runsHooks: false });
   await eventually(async () =>
     expect(await release.describe()).toMatch(
       /last attempt failed.*skips a stage.*Upgrade with \S+stage=trust/s,

@@ -1,4 +1,4 @@
-/** The Jobs that run before a managed upgrade or a rollback changes the StatefulSets. */
+/** Asks the members whether the ensemble can get the size that an upgrade or a rollback wants. */
 
 import {
   countVoters,
@@ -16,17 +16,12 @@ import {
 import { type Ensemble, findEnsemble } from '../../operations/cluster/select-ensemble.ts';
 import { assertQuorumRemains, isStaticMembership } from '../../operations/scale.ts';
 import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../operations/session.ts';
-import { describeUnsafeRollback } from '../../operations/upgrade-status/ca-steps.ts';
-import {
-  getObserverSetName,
-  loadRelease,
-  QUERY_TIMEOUT_MS,
-} from '../../operations/upgrade-status/release.ts';
+import { getObserverSetName, QUERY_TIMEOUT_MS } from '../../operations/upgrade-status/release.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 
 /** The Jobs have a deadline of 270 s, and a query of silent members can take a third of that. */
-const RETRY_OPTIONS = { limitMs: 30_000 };
+export const RETRY_OPTIONS = { limitMs: 30_000 };
 
 export interface Sizes {
   readonly voters: number;
@@ -46,46 +41,20 @@ interface ScaleDown extends Resize {
   readonly leaving: Membership['members'];
 }
 
-/** Refuses an upgrade whose new number of members would end the quorum. It changes nothing. */
-export async function checkUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
-  await assertSafeSize(session, name, wanted);
-  session.print('the new number of members is safe');
+/** Refuses a number of members that would end the quorum. It changes nothing. */
+export function checkSize(session: Session, name: string, wanted: Sizes): Promise<void> {
+  return assertSafeSize(session, name, wanted);
 }
 
-/**
- * Refuses a rollback that would delete the PVCs of voters that the ensemble still needs, or skip a stage of a CA. Helm leaves
- * the release pending after a failed pre-rollback hook, so the members' state matters only if voters are removed.
- */
-export async function checkRollback(
-  session: Session & { readonly caSteps?: string | undefined },
-  name: string,
-  wanted: Sizes,
-  helmRelease: string,
-): Promise<void> {
+/** For a rollback that deletes the PVCs of the removed pods. The members' state matters only if voters are removed. */
+export function checkRemovedClaims(session: Session, name: string, wanted: Sizes): Promise<void> {
   const removesVoters = ({ group, from, to }: Resize) => group === name && to < from;
-  // Helm would compare the next rollback with this record, instead of with the revision that is deployed.
-  const cancel = `kubectl delete secret -l owner=helm,name=${helmRelease},status=pending-rollback`;
-  const refuse = (reason: string) => (error: unknown) => {
+  return assertSafeSize(session, name, wanted, removesVoters).catch((error) => {
     throw addOutcome(
       error,
-      `The rollback was refused${reason}. Cancel it before you roll back or upgrade again: ${formatCommand(session, cancel)}`,
+      'The rollback could delete PVCs that have the only copies of some writes (whenScaled: Delete).',
     );
-  };
-  if (session.caSteps !== undefined)
-    await assertCasMayRollBack(session, name, session.caSteps).catch(refuse(''));
-  await assertSafeSize(session, name, wanted, removesVoters).catch(
-    refuse(', because it could delete PVCs that have the only copies of some writes (whenScaled: Delete)'),
-  );
-  session.print('the rollback deletes no PVC that the ensemble needs, and skips no stage of a CA');
-}
-
-function assertCasMayRollBack(session: Session, name: string, caSteps: string): Promise<void> {
-  const check = async () => {
-    const release = await loadRelease(session, name);
-    const problem = release && describeUnsafeRollback(release, caSteps);
-    if (problem !== undefined) throw new CliError(ExitCode.refused, problem);
-  };
-  return retryPassingErrors(session, name, check, RETRY_OPTIONS);
+  });
 }
 
 function assertSafeSize(
