@@ -42,7 +42,7 @@ export async function runController(session: Session, options: ControllerOptions
   };
   // If this fails, the next round writes the record again.
   const saveRecord = async (next: RollOutRecord) => {
-    record = { hasServed: record?.hasServed, caSteps: record?.caSteps, ...next, canPause: true };
+    record = { hasServed: record?.hasServed, caSteps: record?.caSteps, ...next };
     await options.writeRecord(record).catch((error) => {
       ignoreFailure(error);
       printError(error.message);
@@ -90,7 +90,7 @@ export async function runController(session: Session, options: ControllerOptions
     const stored = await readRecord(session, name);
     record ??= stored;
     // A deployment tool that replaces the ConfigMap empties it.
-    if (record !== undefined && !(record.canPause && isSameRecord(record, stored))) await saveRecord(record);
+    if (record !== undefined && !isSameRecord(record, stored)) await saveRecord(record);
     // Argo CD may leave this Deployment in place after managed upgrades were turned off.
     if (!checksums.voters) return undefined;
     if (record?.version !== version || record.state !== 'complete') return version;

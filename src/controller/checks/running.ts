@@ -34,7 +34,7 @@ export interface Observed extends Resources {
 }
 
 /** The StatefulSet that has this pod, or that would adopt it. */
-export function getSetName(pod: Pod): string {
+function getSetName(pod: Pod): string {
   return getName(pod).replace(/-\d+$/, '');
 }
 

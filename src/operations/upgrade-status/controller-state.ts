@@ -2,7 +2,7 @@
 import { escapeControlChars } from '../../util/escape.ts';
 import { isControllerPod } from '../cluster/outdated-pods.ts';
 import { findCondition, getName, isTerminating, type Pod, type StatefulSet } from '../cluster/resources.ts';
-import { formatCommand, ignoreFailure, type Session } from '../session.ts';
+import { ignoreFailure, type Session } from '../session.ts';
 import { describeSkippedStage, describeStages } from './ca-steps.ts';
 import { formatResumeCommand, PAUSE_ANNOTATION } from './pause.ts';
 import { describeDeclaration, getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
@@ -45,28 +45,11 @@ export function splitCause(cause: string): string[] {
 }
 
 /** Says that the rollout is paused, unless whatever replaces the pods ignores the annotation. */
-async function describePause(
-  session: Session,
-  name: string,
-  statefulSets: readonly StatefulSet[],
-): Promise<string[]> {
-  const { version, checksums, pausedSets } = describeDeclaration(name, statefulSets);
+function describePause(session: Session, name: string, statefulSets: readonly StatefulSet[]): string[] {
+  const { pausedSets } = describeDeclaration(name, statefulSets);
   const voters = statefulSets.find((set) => getName(set) === name);
   if (voters?.spec.updateStrategy.type !== 'OnDelete')
     return [`The annotation ${PAUSE_ANNOTATION} has no effect, because ${name} has no managed upgrades.`];
-  const controller = getControllerName(name);
-  // The kustomize Job keeps no record, and a user may lack the permission to read it.
-  const isIgnored =
-    checksums.voters &&
-    (await readRecord(session, name).then(
-      (record) => !record?.canPause || record.version !== version,
-      ignoreFailure,
-    ));
-  if (isIgnored)
-    return [
-      `The Deployment ${controller} has not confirmed the annotation ${PAUSE_ANNOTATION}, which earlier images ignore. To stop it, run:`,
-      `  ${formatCommand(session, `kubectl scale deployment/${controller} --replicas=0`)}`,
-    ];
   return [
     'The rollout is paused, so no outdated pod is replaced. To resume it, run:',
     ...pausedSets.map((set) => `  ${formatResumeCommand(session, set)}`),

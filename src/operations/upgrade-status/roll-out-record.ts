@@ -10,8 +10,6 @@ const RECORD_KEY = 'roll-out.json';
 const COMMON_FIELDS = {
   /** The version of the `Declaration` to which the record applies. */
   version: v.string(),
-  /** Missing if an earlier controller, which ignores the pause annotation, has written the record. */
-  canPause: v.optional(v.boolean()),
   /** True once a rollout has ended with a quorum. */
   hasServed: v.optional(v.boolean()),
   /** The `caSteps` of the last `Declaration` that was rolled out. */

@@ -37,6 +37,7 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     'only the chart has guards, which compare the next upgrade with it',
   ],
   [/\.env\[ENSEMBLE_HAS_SERVED\]/, 'only the chart has the controller, which records it'],
+  [/\.env\[QUORUM_LOGIN_SOURCE\]/, "only the chart generates the members' password"],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],
   [/^Service\/zk\.metadata\.name: zk$/, 'the client Service is named after the release, as in other charts'],
 ];
@@ -50,7 +51,11 @@ it.skipIf(HELM_PATH === '' || kubectl === '')(
     expect(base.status, base.stderr).toBe(0);
     const [baseObjects, chartObjects] = [
       base.stdout.replaceAll(/zk-config-\w+/g, 'zk-config'),
-      await renderChartTemplates({ fullnameOverride: 'zk' }),
+      await renderChartTemplates({
+        fullnameOverride: 'zk',
+        managedUpgrades: { enabled: false },
+        safetyCheck: { enabled: false },
+      }),
     ].map((text) =>
       Object.fromEntries(
         parseYamlDocuments(text).map((object) => [nameOf(object).replace('zk-client', 'zk'), object]),

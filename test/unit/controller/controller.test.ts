@@ -380,19 +380,6 @@ describe('`status` with the pause annotation', () => {
     );
   });
 
-  it('does not claim a pause until a controller that obeys it has run', async () => {
-    const voters = Object.assign(healthy(3), { annotations: PAUSED, revision: 'old' });
-    storeRecord(voters, { version, state: 'complete' });
-    expect(await describeStatus(voters)).toMatch(/has not confirmed.*zk-rollout --replicas=0 -n db$/s);
-    await runForAnHour(voters);
-    expect(await describeStatus(voters)).toContain('The rollout is paused');
-  });
-
-  it('does not go by the record of a controller that a rollback has replaced', async () => {
-    const voters = Object.assign(await createSettled(), { annotations: PAUSED });
-    expect(await describeStatus(changeTemplate(voters))).toContain('has not confirmed');
-  });
-
   it('says that Kubernetes ignores it in a rolling update', async () => {
     const voters = Object.assign(healthy(3), {
       annotations: PAUSED,

@@ -12,7 +12,7 @@ const useReleasedChart = (namespace: Namespace, commit: string) =>
     `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive ${commit} chart | tar -x`,
   );
 
-it.each(['253ca262'])(
+it.each(['ca9f6d28'])(
   'a managed release of %s gets the recommended Services without a restart, upgrades, and rolls back',
   async (commit) => {
     const namespace = await useNamespace('managed-previous');
@@ -38,12 +38,12 @@ it.each(['253ca262'])(
   },
 );
 
-it('the production values of 253ca262 keep a Java session through an upgrade and its rollback', async () => {
+it('the production values of ca9f6d28 keep a Java session through an upgrade and its rollback', async () => {
   const namespace = await useNamespace('production-released');
-  await useReleasedChart(namespace, '253ca262');
+  await useReleasedChart(namespace, 'ca9f6d28');
   const release = await installProduction(
     namespace,
-    '--set-string=image.tag=253ca262',
+    '--set-string=image.tag=ca9f6d28',
     `--set=tls.certManager.clients={app},backup.image=${IMAGE_NAME}-backup`,
   );
   await startLedger(namespace);
