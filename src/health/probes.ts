@@ -74,6 +74,11 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   // A standalone server opens that port only after it has loaded its data (ZooKeeperServerMain.runFromConfig).
   const tlsPort = input.findUnopenedTlsPort?.();
   if (tlsPort !== undefined) checks.push({ name: 'tls', problem: `the TLS port ${tlsPort} is not open yet` });
+  if (input.unusableStore !== undefined)
+    checks.push({
+      name: 'tls',
+      problem: `${input.unusableStore} cannot be used, so every TLS client is rejected`,
+    });
   // A Ready pod counts toward the PodDisruptionBudget, which would then allow the eviction of a voter too many. But with
   // ruok, the StatefulSet may be OrderedReady, and would not finish a scale-down while two of its pods are not Ready.
   if (input.isRemoved && (requiresQuorum || input.isPodKept))

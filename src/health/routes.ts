@@ -115,6 +115,7 @@ function evaluateCombinedProbe(state: RouteInput): ProbeEvaluation {
         turnsClientsAway: false,
         firstJoinProblem: undefined,
         findUnopenedTlsPort: undefined,
+        unusableStore: undefined,
       });
 }
 

@@ -98,6 +98,8 @@ export interface SupervisorSnapshot {
   readonly firstJoinProblem?: string | undefined;
   /** Returns the TLS port for clients if the server has opened its plaintext port, but not yet that one. */
   readonly findUnopenedTlsPort?: (() => number | undefined) | undefined;
+  /** The path of a key store or trust store that was replaced, and now keeps all TLS clients out. */
+  readonly unusableStore?: string | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -190,6 +192,7 @@ export interface ProbeInput
     | 'isPodKept'
     | 'firstJoinProblem'
     | 'findUnopenedTlsPort'
+    | 'unusableStore'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

@@ -75,6 +75,7 @@ interface StatusSources {
   readonly monitors: Pick<
     BackgroundTasks,
     | 'certificates'
+    | 'unusableStore'
     | 'startCertificateCheck'
     | 'getResourceUsage'
     | 'syncActivity'
@@ -358,6 +359,7 @@ export class HealthEndpoint {
       access: () =>
         this.#access && addOpenSockets(this.#access, pid === undefined ? [] : this.#listSockets(pid)),
       certificates: monitors.certificates,
+      unusableStore: monitors.unusableStore,
       restore: describeRestore(member?.state.volume.stateData),
       lastBackupMs: this.#lastBackupMs,
       dataVerdict: monitors.replicaMonitor.verdict,

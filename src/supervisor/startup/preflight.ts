@@ -1,5 +1,7 @@
 import type { Ensemble } from '../../config/ensemble/member.ts';
+import { checkStoresWithJava } from '../../config/io/java-store-check.ts';
 import type { ConfigResolution } from '../../config/resolve.ts';
+import { listConfiguredStores } from '../../config/validation/tls/stores.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import type { MemberState } from '../member-state.ts';
@@ -70,8 +72,13 @@ export async function runPreflight(
     : volumeFindings;
   reportVolumeFindings(state, { findingStore, getConsentState }, reportedFindings);
 
-  const [portFindings, responses] = await Promise.all([
+  const { validationInput } = resolution;
+  const stores = listConfiguredStores(validationInput).filter(
+    ({ key }) => validationInput.podFiles?.stores.get(key)?.problem === undefined,
+  );
+  const [portFindings, storeFindings, responses] = await Promise.all([
     options.checkClientPort?.() ?? [],
+    checkStoresWithJava(validationInput, stores),
     queryPeersWithRetry(selectPeersToQuery(state.observation), queryPeers),
   ]);
   state.updateObservation({ responses });
@@ -82,7 +89,7 @@ export async function runPreflight(
     options.logInfo?.(
       `the settings list the members ${configuredIds}, but this member uses the committed members ${effectiveIds}, because other members still use that list`,
     );
-  findingStore.report(portFindings);
+  findingStore.report([...portFindings, ...storeFindings]);
   findingStore.recordCheck('peers', [...checkPeers(state.observation, configuredEnsemble)], async () => {
     const peers = selectPeersToQuery({ ...state.observation, desiredEnsemble });
     const latestResponses = await queryPeersWithRetry(peers, queryPeers);

@@ -56,6 +56,7 @@ export class BackgroundTasks {
   readonly #scope: SupervisorScope;
   readonly #runner: TaskRunner;
   #isCertificateCheckStarted = false;
+  #certificateMonitor: CertificateMonitor | undefined;
   #certificates: readonly CertificateExpiry[] | undefined;
   #diskMonitor: DiskMonitor | undefined;
   #syncMonitor: SyncMonitor | undefined;
@@ -69,6 +70,10 @@ export class BackgroundTasks {
   /** The expiry dates of the certificates that ZooKeeper was using at the latest check. */
   get certificates(): readonly CertificateExpiry[] | undefined {
     return this.#certificates;
+  }
+
+  get unusableStore(): string | undefined {
+    return this.#certificateMonitor?.unusableStore;
   }
 
   getResourceUsage(): ResourceUsageReport | undefined {
@@ -112,10 +117,13 @@ export class BackgroundTasks {
     const { podFiles } = validationInput;
     if (this.#isCertificateCheckStarted || podFiles === undefined || podFiles.stores.size === 0) return;
     this.#isCertificateCheckStarted = true;
-    let monitor: CertificateMonitor | undefined;
     void this.#runner.runPeriodically('certificate check', CERTIFICATE_CHECK_INTERVAL_MS, async () => {
-      monitor ??= new CertificateMonitor(validationInput, podFiles, this.#resolution.findingStore);
-      this.#certificates = await monitor.check();
+      this.#certificateMonitor ??= new CertificateMonitor(
+        validationInput,
+        podFiles,
+        this.#resolution.findingStore,
+      );
+      this.#certificates = await this.#certificateMonitor.check();
     });
   }
 

@@ -1,3 +1,4 @@
+import { checkStoresWithJava } from '../../config/io/java-store-check.ts';
 import { listCertificateExpiries } from '../../config/pod-files.ts';
 import { getEffectiveValue } from '../../config/validation/effective-values.ts';
 import type { PodFiles, ValidationInput } from '../../config/validation/input.ts';
@@ -24,6 +25,10 @@ interface MonitoredStore {
   readonly isUnread?: boolean;
   /** The problem to report if the file contains a different certificate than ZooKeeper uses. */
   readonly notReloadedFinding?: Finding;
+  /** What Java reports about a changed file. */
+  readonly javaFindings?: readonly Finding[];
+  /** True if the file has become unusable, and the clients' TLS port has stopped presenting a certificate. */
+  readonly rejectsClients?: boolean;
 }
 
 /**
@@ -49,6 +54,11 @@ export class CertificateMonitor {
     }));
   }
 
+  /** The path of a store that keeps all TLS clients out, as of the latest check. */
+  get unusableStore(): string | undefined {
+    return this.#stores.find(({ rejectsClients }) => rejectsClients)?.source.path;
+  }
+
   /** Updates the TLS findings, and returns the certificates in use. */
   async check(): Promise<readonly CertificateExpiry[]> {
     this.#stores = await Promise.all(this.#stores.map((store) => this.#checkStore(store)));
@@ -59,7 +69,7 @@ export class CertificateMonitor {
     const podFiles = { ...this.#podFiles, stores: new Map(storesInUse) };
     const findings = [
       ...checkTlsConfig({ ...this.#input, podFiles }),
-      ...this.#stores.flatMap((store) => store.notReloadedFinding ?? []),
+      ...this.#stores.flatMap((store) => store.notReloadedFinding ?? store.javaFindings ?? []),
     ];
     this.#findingStore.replace(this.#reportedFindings, findings);
     this.#reportedFindings = findings;
@@ -75,11 +85,18 @@ export class CertificateMonitor {
     if (!store.isUnread) return store;
     const { inspectTlsStore, fetchServedCertificate } = await import('../../config/io/tls-key-stores.ts');
     const storeOnDisk = inspectTlsStore(source);
+    const javaFindings = storeOnDisk.problem ? [] : await checkStoresWithJava(this.#input, [source]);
+    // Some versions of ZooKeeper go on with the stores that they have loaded, so the port decides.
+    const isUnusable = storeOnDisk.problem !== undefined || javaFindings.length > 0;
+    const clientEndpoint =
+      isUnusable && !source.key.includes('quorum') && findTlsEndpoint(this.#input, 'ssl.keyStore');
+    if (clientEndpoint && (await fetchServedCertificate(clientEndpoint)) === undefined)
+      return { source, fileVersion, inUse: storeOnDisk, javaFindings, rejectsClients: true };
     const expiryOnDisk = getExpiry(storeOnDisk);
     const endpoint = expiryOnDisk === getExpiry(inUse) ? undefined : findTlsEndpoint(this.#input, source.key);
     const servedCertificate = endpoint && (await fetchServedCertificate(endpoint));
     if (servedCertificate === undefined || servedCertificate.validTo === expiryOnDisk)
-      return { source, fileVersion, inUse: storeOnDisk };
+      return { source, fileVersion, inUse: storeOnDisk, javaFindings };
     const onDiskDescription = expiryOnDisk === undefined ? 'cannot be read' : `expires at ${expiryOnDisk}`;
     const notReloadedFinding = createFinding('ZK-TLS-011', {
       subject: this.#podFiles.sourceFiles?.get(source.path) ?? source.path,

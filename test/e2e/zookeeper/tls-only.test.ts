@@ -1,15 +1,19 @@
-import { writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { supportsPemTls } from '../../../src/config/settings/tls.ts';
 import { isListening } from '../../../src/platform/network/is-listening.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { queryMemberProbe } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import {
   createEntrypointLaunch,
+  getTestJavaHome,
   getTestZooKeeperVersion,
   startMembers,
   waitForServingMembers,
@@ -85,6 +89,79 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is conf
         answer: 'imok',
       });
       expect(await isListening(OTHER_ADDRESS, member.port)).toBe(false);
+    },
+  );
+
+  it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
+    'on port 2181, it serves there, and is ready only with a trust store that Java can use',
+    async () => {
+      const ensemble = await createLocalEnsemble({ size: 1, launch: createEntrypointLaunch() });
+      onTestFinished(() => ensemble.close());
+      const [member] = ensemble.members;
+      const [store, unmarked, marked] = ['trust', 'unmarked', 'marked'].map((name) =>
+        join(member.directory, `${name}.p12`),
+      ) as [string, string, string];
+      execFileSync('openssl', [
+        'pkcs12',
+        '-export',
+        '-nokeys',
+        '-in',
+        trustStore,
+        '-out',
+        unmarked,
+        '-passout',
+        'pass:secret',
+      ]);
+      const keytoolArgs = [
+        '-importcert',
+        '-noprompt',
+        '-file',
+        trustStore,
+        '-keystore',
+        marked,
+        '-storepass',
+        'secret',
+      ];
+      execFileSync(join(getTestJavaHome(), 'bin/keytool'), keytoolArgs, { stdio: 'ignore' });
+      const lines = [
+        ...buildTlsConfigLines(2181),
+        `secureClientPortAddress=${member.host}`,
+        `ssl.trustStore.location=${store}`,
+        'ssl.trustStore.password=secret',
+      ];
+      writeFileSync(join(member.directory, 'zoo.cfg'), lines.join('\n'));
+      const env = { ZOOCFGDIR: member.directory, ZK_CLIENT_PORT: '', ZK_CLIENT_ADDRESS: '' };
+      const expectReadiness = (pattern: RegExp) =>
+        expect.poll(() => queryMemberProbe(member, '/readyz')).toMatch(pattern);
+      const sendRuok = (hasClientCertificate: boolean) =>
+        sendRuokOverTls(member.host, 2181, { authority, hasClientCertificate }).then(
+          ({ answer }) => answer,
+          () => '',
+        );
+
+      copyFileSync(unmarked, store);
+      const refusal = /ZK-TLS-002 .*no certificate that is marked as trusted/;
+      expect(await member.run(['check'], { env })).toMatchObject({
+        exitCode: 78,
+        stdout: expect.stringMatching(refusal),
+      });
+      member.start({ env });
+      expect(await member.waitForExit()).toMatchObject({ status: 78 });
+      expect(member.readLog()).toMatch(refusal);
+
+      copyFileSync(marked, store);
+      member.start({ env });
+      await expectReadiness(/^200/);
+      expect([await sendRuok(true), await sendRuok(false)]).toEqual(['imok', '']);
+
+      // Only these versions read the store again for each connection.
+      if (!isAtLeast(getTestZooKeeperVersion(), '3.9.0')) return;
+      copyFileSync(unmarked, store);
+      await expectReadiness(/^503.*every TLS client is rejected/s);
+      expect(await sendRuok(true)).toBe('');
+      copyFileSync(marked, store);
+      await expectReadiness(/^200/);
+      expect(await sendRuok(true)).toBe('imok');
     },
   );
 

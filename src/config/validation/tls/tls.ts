@@ -109,30 +109,36 @@ function* checkPortUnification(input: ValidationInput): Generator<Finding> {
     });
 }
 
+export function createStoreFinding(
+  code: 'ZK-TLS-002' | 'ZK-TLS-014',
+  { key, path }: TlsStoreRequest,
+  { problem, remedy }: ProblemAndRemedy,
+): Finding {
+  return createFinding(code, {
+    subject: 'ZK_EXTRA_CONFIG',
+    problem: `${key}.location is ${path}, but ${problem}`,
+    remedy,
+  });
+}
+
 /** Checks a key store or trust store: its private key, chain of trust, key usage, validity period and host names. */
 function* checkStore(input: ValidationInput, request: TlsStoreRequest): Generator<Finding> {
-  const { key, path, type } = request;
-  const createStoreFinding = (code: 'ZK-TLS-002' | 'ZK-TLS-014', { problem, remedy }: ProblemAndRemedy) =>
-    createFinding(code, {
-      subject: 'ZK_EXTRA_CONFIG',
-      problem: `${key}.location is ${path}, but ${problem}`,
-      remedy,
-    });
+  const { key, type } = request;
   // If ZK_EXTRA_CONFIG or the JVM flags are unknown, they could set the type or password of the store. An unreadable
   // store is then not reported.
   const areStoreOptionsKnown = areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS);
   if (type === undefined && areStoreOptionsKnown)
-    return yield createStoreFinding('ZK-TLS-002', {
+    return yield createStoreFinding('ZK-TLS-002', request, {
       problem: 'ZooKeeper does not recognize its store type',
       remedy: `use the extension .jks, .p12, .pem or .bcfks, or set ${key}.type`,
     });
   const store = input.podFiles?.stores.get(key);
   if (store === undefined) return;
   const { problem, rejection, certificates, readAtMs } = store;
-  if (problem !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-002', problem);
+  if (problem !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-002', request, problem);
   const servesBothRoles = !hasStoresByRole(input, key);
   if (rejection !== undefined && areStoreOptionsKnown && servesBothRoles)
-    yield createStoreFinding('ZK-TLS-014', rejection);
+    yield createStoreFinding('ZK-TLS-014', request, rejection);
   const [serverCertificate, ...issuers] = certificates;
   if (serverCertificate === undefined || !key.endsWith('keyStore')) return;
   const subject = input.podFiles?.sourceFiles?.get(request.path) ?? request.path;
