@@ -14,7 +14,8 @@ import type { ResolvedConfig } from '../config/resolve.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { queryLocalSrvrPatiently } from '../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../quorum/io/query-peers.ts';
-import { findLeaderThatMayLack } from '../quorum/unsynced-copy.ts';
+import { isPeerServing } from '../quorum/peer.ts';
+import { findServerThatMayLack } from '../quorum/unsynced-copy.ts';
 import { listVolume } from '../storage/io/list-data-files.ts';
 import { readCopyRecord } from '../storage/io/read-copy.ts';
 import { readStateData, readStateFile } from '../storage/io/read-state-file.ts';
@@ -65,14 +66,14 @@ export async function openMemberBackup(
   const member = describeConfiguredMember(config, '');
   if (source.contents.isCommitted || member.peers.length === 0) return source;
   const responses = await queryPeers(member.peers, config.settings, PEER_TIMEOUT_MS);
-  if (!responses.some(({ mode }) => mode === 'leader')) return source;
+  if (!responses.some(isPeerServing)) return source;
   const input = getJoinInput({ member, volume: readVolumeState(member), responses, usedConsents: [] });
-  const leader = findLeaderThatMayLack(parseZxid(source.contents.last.zxid), input);
-  if (leader === undefined) return source;
+  const server = findServerThatMayLack(parseZxid(source.contents.last.zxid), input);
+  if (server === undefined) return source;
   source.close();
   throw new BackupRefusedError(
     'it has not synced with the serving quorum, which may have discarded its last writes',
-    `take the backup on ${leader.member.host}`,
+    `take the backup on ${server.member.host}`,
   );
 }
 

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { getName } from '../../operations/cluster/resources.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
 import { formatFlags, SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
-import type { DataFile, Session } from '../../operations/session.ts';
+import { awaitAll, type DataFile, ignoreFailure, type Session } from '../../operations/session.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { parseHeader } from '../../util/tar-header.ts';
@@ -21,7 +21,7 @@ export async function backup(
   flags: BackupFlags,
 ): Promise<number> {
   const ensemble = await loadEnsemble(session, name, { isChange: false });
-  const { pod, archive } = await downloadArchive(session, ensemble, flags);
+  const { pod, archive } = await downloadFromQuorum(session, ensemble, flags);
   // The variable keeps this verification from counting as a scheduled backup.
   const command = ['env', 'ZK_BACKUP_SCHEDULED=false', 'zk-entrypoint', 'backup', '--verify', '-'];
   const { exitCode, stdout } = await session.cluster.exec(pod, command, {
@@ -37,6 +37,52 @@ export async function backup(
   await session.writeOutput(archive);
   session.log(stdout.trimEnd());
   return 0;
+}
+
+/** A member refuses a backup that may have discarded writes, but one that is cut off cannot know that a quorum serves. */
+async function downloadFromQuorum(session: Session, ensemble: Ensemble, flags: BackupFlags) {
+  const attempt = await downloadArchive(session, ensemble, flags);
+  if ((await readManifest(attempt.archive))?.isCommitted !== false) return attempt;
+  const servingPod = await findQuorumWithout(session, ensemble, attempt.pod);
+  if (servingPod === undefined) return attempt;
+  attempt.archive.close();
+  const problem = `${attempt.pod} is cut off from the serving quorum, which may have discarded its last writes`;
+  if (ensemble.namedPod)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${problem}; take the backup on ${servingPod}, or to save this data anyway, run zk-entrypoint backup in ${attempt.pod}`,
+    );
+  session.log(`${problem}; trying ${servingPod}`);
+  return downloadArchive(session, { ...ensemble, namedPod: servingPod }, flags);
+}
+
+const STATUS_TIMEOUT_MS = 20_000;
+const StatusOutputSchema = v.object({
+  members: v.array(v.object({ name: v.string(), serves: v.boolean(), hasAnswered: v.boolean() })),
+  quorum: v.object({ exists: v.literal(true) }),
+});
+
+/** Returns a pod that serves in a quorum, and gets no answer from the given pod. */
+async function findQuorumWithout(
+  session: Session,
+  ensemble: Ensemble,
+  pod: string,
+): Promise<string | undefined> {
+  const askPod = async (other: string) => {
+    const command = ['zk-entrypoint', 'status', '--output=json'];
+    const result = await session.cluster
+      .exec(other, command, { timeoutMs: STATUS_TIMEOUT_MS })
+      .catch(ignoreFailure);
+    const status = parseJson(result?.stdout ?? '');
+    const members = v.is(StatusOutputSchema, status) ? status.members : [];
+    const findMember = (podName: string) =>
+      members.find(({ name }) => name.toLowerCase().split('.')[0] === podName);
+    return findMember(other)?.serves && findMember(pod)?.hasAnswered === false ? other : undefined;
+  };
+  const others = listRunningPods(session, ensemble)
+    .map(getName)
+    .filter((other) => other !== pod);
+  return (await awaitAll(others.map(askPod))).find(Boolean);
 }
 
 async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {
@@ -78,7 +124,9 @@ async function downloadArchive(session: Session, ensemble: Ensemble, flags: Back
   let best: { attempt: typeof first; endMs: number } | undefined;
   for (const pod of pods) {
     const attempt = await download(session, pod, { ...flags, until: 'gap' });
-    const endMs = attempt.exitCode === 0 ? await readEndTime(attempt.archive) : Number.NaN;
+    const endMs = Date.parse(
+      (attempt.exitCode === 0 && (await readManifest(attempt.archive))?.takenAt) || '',
+    );
     const isBest = endMs > (best?.endMs ?? 0);
     (isBest ? best?.attempt : attempt)?.archive.close();
     if (isBest) best = { attempt, endMs };
@@ -92,13 +140,16 @@ async function downloadArchive(session: Session, ensemble: Ensemble, flags: Back
 
 const TAR_BLOCK_BYTES = 512;
 
-/** Reads the time from the manifest, which is the first file in an archive. */
-async function readEndTime(archive: DataFile): Promise<number> {
+const ManifestSchema = v.object({ takenAt: v.string(), isCommitted: v.optional(v.boolean()) });
+
+/** Reads the manifest, which is the first file in an archive. A damaged archive is left to the verification. */
+async function readManifest(archive: DataFile) {
   for await (const chunk of archive.read()) {
     const head = Buffer.from(chunk);
+    if (head.length < TAR_BLOCK_BYTES) return undefined;
     const { size } = parseHeader(head);
     const manifest = parseJson(head.toString('utf8', TAR_BLOCK_BYTES, TAR_BLOCK_BYTES + size));
-    return v.is(v.object({ takenAt: v.string() }), manifest) ? Date.parse(manifest.takenAt) : Number.NaN;
+    return v.is(ManifestSchema, manifest) ? manifest : undefined;
   }
-  return Number.NaN;
+  return undefined;
 }

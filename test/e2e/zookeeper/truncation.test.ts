@@ -9,6 +9,7 @@ import {
   startNetworkedMembers,
   waitForNewLeader,
 } from '../../support/dead-nodes.ts';
+import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
@@ -113,9 +114,20 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
 
   it('is not backed up while the others serve without that write', async () => {
     const { ensemble, old, leader, follower } = await discardWriteOfReelectedLeader();
+    const backUp = (member: LocalMember) => member.run(['backup', '--to', join(member.directory, 'zk.tar')]);
+    await expect.poll(async () => (await old.querySrvr()).serving).toBe(false);
+    const kubectlZk = createKubectlZk(ensemble, ensemble.launch, {
+      stdoutFile: join(old.directory, 'out.tar'),
+    });
+    expect(await kubectlZk(['backup', old.name])).toMatchObject({
+      exitCode: 69,
+      output: expect.stringContaining('is cut off'),
+    });
     await stop(old);
     ensemble.heal();
-    const backUp = (member: LocalMember) => member.run(['backup', '--to', join(member.directory, 'zk.tar')]);
+    ensemble.cut([old], [leader]);
+    expect(await backUp(old)).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(follower.host) });
+    ensemble.heal();
     expect(await backUp(old)).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(leader.host) });
     await stop(leader, follower);
     expect(await backUp(old)).toMatchObject({ exitCode: 0 });

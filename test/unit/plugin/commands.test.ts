@@ -489,8 +489,8 @@ describe('restore', () => {
 });
 
 describe('backup', () => {
-  const createArchive = (takenAt: string) => {
-    const manifest = JSON.stringify({ takenAt });
+  const createArchive = (takenAt: string, isCommitted = true) => {
+    const manifest = JSON.stringify({ takenAt, isCommitted });
     return `${' '.repeat(124)}${manifest.length.toString(8).padStart(11, '0')}`.padEnd(512) + manifest;
   };
 
@@ -501,6 +501,30 @@ describe('backup', () => {
     expect(await cluster.run('backup')).toMatchObject({ exitCode: 69, written: '' });
     expect(cluster.calls.at(-1)).toContain('env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify -');
   });
+
+  it.each([
+    ['backup', { exists: true, hasAnswered: false }, 'zk-1'],
+    ['backup zk-0', { exists: true, hasAnswered: false }, undefined],
+    ['backup zk-0', { exists: true, hasAnswered: true }, 'zk-0'],
+    ['backup zk-0', { exists: false, hasAnswered: false }, 'zk-0'],
+  ])(
+    'if zk-0 does not serve, %s with the status %j writes the archive of %s',
+    async (line, { exists, hasAnswered }, source) => {
+      const cluster = new MemoryCluster();
+      const archiveOf = (pod: string) => createArchive(pod, pod !== 'zk-0');
+      const members = [
+        { name: 'zk-0', serves: false, hasAnswered },
+        { name: 'zk-1', serves: exists, hasAnswered: true },
+      ];
+      cluster.answer = (pod, command) =>
+        print(command.includes('status') ? JSON.stringify({ quorum: { exists }, members }) : archiveOf(pod));
+      expect(await cluster.run(line)).toMatchObject(
+        source
+          ? { exitCode: 0, written: archiveOf(source) }
+          : { exitCode: 69, written: '', output: containing('on zk-1') },
+      );
+    },
+  );
 
   it('takes the archive that ends last if every member has a gap, and prints no error', async () => {
     const cluster = new MemoryCluster();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { JoinInput } from '../../../src/quorum/join.ts';
-import { findLeaderThatMayLack } from '../../../src/quorum/unsynced-copy.ts';
+import { findServerThatMayLack } from '../../../src/quorum/unsynced-copy.ts';
 import type { Timeline } from '../../../src/storage/timeline.ts';
 import { createPeer } from './peer.ts';
 
@@ -13,6 +13,16 @@ it.each<
 >([
   ['the leader has discarded it', { epochs: [epochAfter(2, '100000008')] }, true],
   ['the leader does not say where the epoch ended', { epochs: [epochAfter(3, '200000004')], epoch: 3 }, true],
+  [
+    'only a follower answers, which lacks it',
+    { epochs: [epochAfter(2, '100000008')], mode: 'follower' },
+    true,
+  ],
+  [
+    'only a follower answers, which has it',
+    { epochs: [epochAfter(2, '100000009')], mode: 'follower' },
+    false,
+  ],
   ['the leader cannot be asked', {}, true],
   ['the leader has kept it', { epochs: [epochAfter(2, '100000009')] }, false],
   ['the leader is still in that epoch', { epochs: [], epoch: 1 }, false],
@@ -40,6 +50,6 @@ it.each<
       epoch: 1,
       timeline: { epochs: [FIRST_EPOCH], committed: '100000005', ...own },
     };
-    expect(findLeaderThatMayLack(0x1_0000_0009n, input)).toBe(isInDoubt ? peer : undefined);
+    expect(findServerThatMayLack(0x1_0000_0009n, input)).toBe(isInDoubt ? peer : undefined);
   },
 );
