@@ -25,10 +25,12 @@ link_script first-on-path/probe /usr/local/bin/{zkOk.sh,zookeeper-ready,zk-live,
 link_script first-on-path/sh /usr/local/bin/{sh,bash}
 
 # Manifests for other images write zoo.cfg to these directories or mount volumes on them. Docker and Podman give a new
-# volume the owner of its mount point, which would be root if the directory did not exist.
+# volume the owner of its mount point, which would be root if the directory did not exist. Java does not start if the
+# directory of its GC log is missing.
 directories=(
   /conf /data /datalog /logs
-  /opt/bitnami/zookeeper/conf /bitnami/zookeeper
+  /opt/bitnami/zookeeper/conf /opt/bitnami/zookeeper/logs /bitnami/zookeeper
+  /var/log/kafka /var/log/confluent
   /zookeeper/data /zookeeper/txns
   /opt/zookeeper-3.4.6/data /opt/zookeeper-3.4.13/data
 )

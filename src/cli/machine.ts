@@ -81,6 +81,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     // The TLS module is loaded on demand, because few configurations use TLS and node:tls is slow to load.
     inspectTlsStore: async (options) => (await loadTlsKeyStores()).inspectTlsStore(options),
     convertTlsDirectory: async (options) => (await loadTlsKeyStores()).convertTlsDirectory(options),
+    sourceScripts: async (request) => (await import('../config/io/source-scripts.ts')).sourceScripts(request),
     isInMemory,
     isReadableByAll,
     isSameDirectory,

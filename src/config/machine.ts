@@ -11,6 +11,15 @@ import type {
   TlsStoreRequest,
 } from './validation/tls/store-contents.ts';
 
+/** The user's start scripts, with the environment and the system user that they get. */
+export interface ScriptRequest {
+  readonly paths: readonly string[];
+  readonly variables: Variables;
+  readonly user: string;
+}
+
+export type ScriptResult = { readonly changes: Variables } | { readonly problem: string };
+
 /**
  * Gives the configuration code access to the host: its environment variables, files, memory and network addresses.
  * cli/machine.ts has the real implementation, and tests use a fake.
@@ -44,6 +53,8 @@ export interface Machine {
   // The remaining members of this interface need access to the pod's files and volumes. They are absent if there is no
   // such access, for example when a Kubernetes manifest is checked.
 
+  /** Lets bash source the user's scripts, and returns the variables that they have changed. */
+  sourceScripts?(request: ScriptRequest): Promise<ScriptResult>;
   /** Reads the `release` file, which states the Java version, of the installation that contains this executable. */
   readJavaRelease?(javaPath: string): string | undefined;
   /** Looks for the Java extension that was compiled for this installation. */

@@ -1,9 +1,10 @@
-import { type Finding, hasErrors } from '../findings/finding.ts';
+import { createFinding, type Finding, hasErrors } from '../findings/finding.ts';
 import { FindingStore } from '../findings/store.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
 import type { Variables } from '../util/input.ts';
 import type { Platform } from '../util/mounts.ts';
 import { checkUnusedServerLists } from './compat/server-lists.ts';
+import { applyScriptChanges, listStartScripts, SCRIPT_SETTINGS } from './compat/start-scripts.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { chooseExtension, createExtensionFinding } from './extension.ts';
 import { resolveHeapSize } from './heap-size.ts';
@@ -28,6 +29,7 @@ import {
   type WaitForVolumes,
 } from './sources.ts';
 import { readGivenFlags } from './start-zookeeper-flags.ts';
+import { listFipsConflicts } from './validation/auth/sasl.ts';
 import type { ValidationInput } from './validation/input.ts';
 import { areValuesKnown, type UnknownSettings } from './validation/unknown-values.ts';
 import { validateSettings } from './validation/validate.ts';
@@ -39,6 +41,8 @@ export interface ConfigResolution extends Omit<ParsedSettings, 'invalidKeys'> {
   /** When the certificates in each key store and trust store expire. */
   readonly certificates: readonly CertificateExpiry[];
   readonly validationInput: ValidationInput;
+  /** The user's start scripts that were not run, because the member runs elsewhere. */
+  readonly skippedScripts: readonly string[];
   /**
    * The configuration, whether or not it passed validation. Undefined if a value could not be parsed. Use it only for
    * further checks, never to start a server.
@@ -67,6 +71,9 @@ interface LoadedSettings {
   readonly isParsed: boolean;
   /** The errors of a caller that has tried to switch to ZK_USER. */
   readonly privilegeFindings?: readonly Finding[];
+  /** The variables that the user's start scripts pass to the JVM. */
+  readonly scriptVariables?: Variables;
+  readonly skippedScripts?: readonly string[];
 }
 
 /** Reads and parses the settings. This is all that has to happen before the process can drop root privileges. */
@@ -86,6 +93,39 @@ export async function loadSettings(
   return { sources, variables, parsed, translationFindings: findings, image, isParsed };
 }
 
+/** Runs the user's zookeeper-env.sh and java.env, and reads the settings again with what they have changed. */
+async function runStartScripts(
+  machine: Machine,
+  loaded: LoadedSettings,
+  variables: Variables,
+): Promise<LoadedSettings> {
+  const paths = listStartScripts({ variables: loaded.variables, readText: machine.readText });
+  if (paths.length === 0) return loaded;
+  const result = await machine.sourceScripts?.({ paths, variables, user: loaded.parsed.settings.user });
+  if (result === undefined) return { ...loaded, skippedScripts: paths };
+  if ('problem' in result) {
+    const finding = createFinding('ZK-DIALECT-010', {
+      subject: paths.join(', '),
+      problem: `the script cannot be applied: ${result.problem}`,
+      remedy: "correct it, or give the server's user the commands and files that it needs",
+    });
+    return { ...loaded, isParsed: false, translationFindings: [...loaded.translationFindings, finding] };
+  }
+  const { sources, environment, findings } = applyScriptChanges(loaded.sources, result.changes, paths);
+  const parsed = readSettings(sources);
+  return {
+    ...loaded,
+    sources,
+    parsed,
+    scriptVariables: environment,
+    translationFindings: [
+      ...loaded.translationFindings,
+      ...findings.map(({ code, ...text }) => createFinding(code, text)),
+    ],
+    isParsed: loaded.isParsed && !hasErrors(parsed.findings),
+  };
+}
+
 /**
  * Resolves the configuration for the `render`, `check` and `start` commands. It identifies this member and the
  * ZooKeeper installation, validates everything, so that all problems are reported at once, and builds the plan: the
@@ -98,17 +138,26 @@ export async function resolveConfig(
 ): Promise<ConfigResolution> {
   const machine = selectMachine(localMachine, options);
   const { platform } = machine;
-  const loaded = loadedSettings ?? (await loadSettings(localMachine, options));
-  const { sources, parsed, translationFindings, privilegeFindings = [] } = loaded;
+  const ownVariables = { ...options.envFile?.variables, ...machine.variables };
+  const loaded = await runStartScripts(
+    machine,
+    loadedSettings ?? (await loadSettings(localMachine, options)),
+    ownVariables,
+  );
+  const { sources, parsed, translationFindings, privilegeFindings = [], skippedScripts = [] } = loaded;
 
   // Complete the JVM settings.
   const javaPath = machine.findJava(parsed.settings.javaHome);
-  const variables = { ...options.envFile?.variables, ...machine.variables };
+  const variables = { ...ownVariables, ...loaded.scriptVariables };
   const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(javaPath)) };
   const jvmInput = { jvm, podFiles: { readText: machine.readText, stores: new Map() } };
   const parsedWithHeap = resolveHeapSize(parsed, { ...jvmInput, sources, machine });
   const { origins, memory, heapBytes } = parsedWithHeap;
-  const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, translationFindings);
+  const unknownVariables = [
+    ...(options.unknown ?? []),
+    ...(skippedScripts.length > 0 ? SCRIPT_SETTINGS : []),
+  ];
+  const unknownSettings = findUnknownSettings(parsedWithHeap, unknownVariables, translationFindings);
 
   // Identify this member and the ZooKeeper installation.
   const {
@@ -150,7 +199,7 @@ export async function resolveConfig(
   const { flags } = remaining;
   const extensionChoice = chooseExtension(machine, { settings, ensemble, distribution, flags }, jvm.java);
   const { extension } = extensionChoice;
-  const renderInput = {
+  const baseInput = {
     ...extensionChoice,
     ...remaining,
     ensemble,
@@ -165,6 +214,12 @@ export async function resolveConfig(
       flags: [...buildDefaultJvmFlags(settings), ...flags],
       java: jvm.java,
     }),
+  };
+  // The entries can rename the sections of the JAAS file, and those sections decide about one more entry.
+  const jaasInput = { settings, jvm, ensemble, distribution, readText: machine.readText };
+  const renderInput = {
+    ...baseInput,
+    hasPasswordLogins: listFipsConflicts({ ...jaasInput, entries: buildZooCfgEntries(baseInput) }).length > 0,
   };
   const zooCfgEntries = buildZooCfgEntries(renderInput);
 
@@ -219,6 +274,7 @@ export async function resolveConfig(
         ? []
         : listCertificateExpiries(validationInput.podFiles, validationInput),
     validationInput,
+    skippedScripts,
     unvalidatedConfig,
     config: findingStore.refusesStartup ? undefined : unvalidatedConfig,
   };
@@ -233,7 +289,7 @@ export async function resolveConfig(
  */
 function findUnknownSettings(
   { invalidKeys }: ParsedSettings,
-  unknownVariables: readonly string[] = [],
+  unknownVariables: readonly string[],
   translationFindings: readonly Finding[],
 ): UnknownSettings {
   const hasUnknownValue = ({ variable }: SettingDefinition<unknown>) =>
@@ -312,6 +368,7 @@ function selectMachine(machine: Machine, { hostName }: ResolveOptions): Machine 
     findJava,
     findFile,
     ...(readJavaRelease === undefined ? {} : { readJavaRelease }),
+    ...(machine.sourceScripts && { sourceScripts: machine.sourceScripts }),
     ...(machine.findExtension && { findExtension: machine.findExtension }),
   };
 }

@@ -2,6 +2,7 @@ import { createFinding, type Finding } from '../findings/finding.ts';
 import type { Distribution } from '../zookeeper/distribution.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import { DEFAULT_VERSION, formatZooKeeperVersion, type ZooKeeperVersion } from '../zookeeper/version.ts';
+import { CONFLUENT_TEMPLATE_PATH } from './compat/confluent-template.ts';
 import {
   type DirectoryInspector,
   dropImageDefaults,
@@ -87,11 +88,14 @@ export async function collectSettingSources(
     .filter(([name]) => /_DATA_(LOG_)?DIR$/.test(name))
     .map(([, path]) => path);
   await waitForVolumes?.([...OTHER_IMAGE_DATA_DIRS, ...dataDirsFromVariables]);
+  const template = readText(CONFLUENT_TEMPLATE_PATH);
   const needsTranslation =
     foreignVariables.length > 0 ||
     from !== undefined ||
     machine.isDropIn ||
     hasUserZooCfg(variables, readText) ||
+    template.ok ||
+    template.exists ||
     OTHER_IMAGE_DATA_DIRS.some((path) => isDataDirCandidate(path, inspector));
   if (needsTranslation)
     await waitForVolumes?.(Object.values(IMAGE_DATA_DIRS).flatMap(({ data, log }) => [data, log]));
@@ -114,7 +118,7 @@ export async function collectSettingSources(
   };
   return {
     sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
-    findings: [...findings, ...findUnusedConfig({ variables, readText, inspector }, image?.id)].map(
+    findings: [...findings, ...findUnusedConfig({ variables, readText, inspector })].map(
       ({ code, ...message }) => createFinding(code, message),
     ),
     image,

@@ -17,6 +17,8 @@ export function findOwnJaasFile(input: JvmInput): { path: string; subject: strin
   return { path, subject: flag.subject };
 }
 
+export type JaasInput = JvmInput & Pick<ValidationInput, 'entries' | 'ensemble' | 'distribution'>;
+
 interface JaasConfig {
   readonly text: string;
   /** Undefined if the file cannot be read or parsed. */
@@ -25,7 +27,7 @@ interface JaasConfig {
 }
 
 /** Reads the user's JAAS file, or else the generated one, which is empty without SASL settings. */
-export function readJaasConfig(input: ValidationInput): JaasConfig {
+export function readJaasConfig(input: JaasInput): JaasConfig {
   const ownFile = findOwnJaasFile(input);
   const file = ownFile && input.readText?.(ownFile.path);
   if (ownFile !== undefined && !file?.ok) return { text: '' };
@@ -49,12 +51,12 @@ const SECTION_KEYS = {
 
 export type JaasRole = keyof typeof SECTION_KEYS;
 
-export function getSectionName(input: ValidationInput, role: JaasRole): string {
+export function getSectionName(input: JaasInput, role: JaasRole): string {
   return getEffectiveValue(input, SECTION_KEYS[role])?.value ?? role;
 }
 
 /** Returns the modules of a section, which are none if it is missing. Returns undefined if the file is unknown. */
-export function listLoginModules(input: ValidationInput, role: JaasRole): readonly LoginModule[] | undefined {
+export function listLoginModules(input: JaasInput, role: JaasRole): readonly LoginModule[] | undefined {
   const { sections } = readJaasConfig(input);
   return sections && (sections.get(getSectionName(input, role)) ?? []);
 }

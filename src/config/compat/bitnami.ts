@@ -1,4 +1,6 @@
+import { parseJavaProperties } from '../settings/types/extra-config.ts';
 import {
+  type Assignment,
   COMMONLY_MISTAKEN_VARIABLES,
   createBooleanRule,
   createRulesForKeys,
@@ -6,6 +8,7 @@ import {
   isYes,
   type ReadVariable,
   type Translation,
+  type TranslationInput,
   type TranslationRule,
 } from './image-profile.ts';
 
@@ -200,3 +203,12 @@ export const bitnami: ImageProfile = {
     ...COMMONLY_MISTAKEN_VARIABLES,
   },
 };
+
+/** Returns the keys that the user has added to the file from which Bitnami's image generates zoo.cfg. */
+export function readSampleKeys(readText: TranslationInput['readText']): Assignment[] {
+  const overwrittenKeys = ['dataDir', ...Object.values(bitnami.rules)];
+  const [text = ''] = ['conf', 'conf.default']
+    .map((directory) => readText(`/opt/bitnami/zookeeper/${directory}/zoo_sample.cfg`))
+    .flatMap((file) => (file.ok ? file.text : []));
+  return parseJavaProperties(text).filter(([key]) => key !== '' && !overwrittenKeys.includes(key));
+}

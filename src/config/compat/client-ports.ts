@@ -20,15 +20,12 @@ export function setClientTlsMode(
   // Before ZooKeeper 3.9, `clientPort=0` disables the plaintext client port.
   const isPlaintextPortDisabled = values.get('clientPort')?.text === '0';
   if (isPlaintextPortDisabled) values.delete('clientPort');
-  if (isVariableSet('ZK_CLIENT_TLS', variables)) return;
-  if (values.has('clientPort') || plaintextPortSource === 'explicit')
-    values.set(
-      'ZK_CLIENT_TLS',
-      createTranslatedValue('both', `${securePort.origin.label}, with a plaintext client port`),
-    );
-  else if (isPlaintextPortDisabled || plaintextPortSource === undefined)
-    values.set(
-      'ZK_CLIENT_TLS',
-      createTranslatedValue('tls', `${securePort.origin.label}, without a plaintext client port`),
-    );
+  const hasPlaintextPort = values.has('clientPort') || plaintextPortSource === 'explicit';
+  if (!hasPlaintextPort && !isPlaintextPortDisabled && plaintextPortSource === 'default') return;
+  const source = `${securePort.origin.label}, ${hasPlaintextPort ? 'with' : 'without'} a plaintext client port`;
+  if (!isVariableSet('ZK_CLIENT_TLS', variables))
+    values.set('ZK_CLIENT_TLS', createTranslatedValue(hasPlaintextPort ? 'both' : 'tls', source));
+  // The clients keep their port, so the probes get another.
+  if (!hasPlaintextPort && securePort.text === '2181' && !isVariableSet('ZK_CLIENT_PORT', variables))
+    values.set('clientPort', createTranslatedValue('2182', source));
 }

@@ -1,6 +1,7 @@
 import {
   createRulesForKeys,
   type ImageProfile,
+  type ReadVariable,
   type Translation,
   type TranslationRule,
 } from './image-profile.ts';
@@ -42,31 +43,24 @@ const createJvmFlagsRule =
 const JMX_FLAG = '-Dcom.sun.management.jmxremote';
 
 /**
- * Translates the system properties in KAFKA_JMX_OPTS. The variable replaces the flags with which Confluent's image turns
- * off passwords and TLS, so Java's defaults apply, which require both. It opens no port here, and loads no agent.
+ * Translates KAFKA_JMX_OPTS. It replaces the flags with which Confluent's image turns off passwords and TLS, so Java's
+ * defaults apply, which require both. With KAFKA_JMX_PORT, the image appends flags for the host name and the ports.
+ * Ours come first on the command line, so the flags that they override are left out.
  */
-function translateJmxOptions(value: string): Translation {
+function translateJmxOptions(value: string, read: ReadVariable): Translation {
   const flags = value.split(/\s+/);
-  const isOn = (name: string) => {
-    const flag = flags.findLast((it) => it.startsWith(`${JMX_FLAG}.${name}=`));
-    return String(flag === undefined || /=true$/i.test(flag));
-  };
-  const isFor = (flag: string, ...names: string[]) =>
-    names.some((name) => flag.startsWith(`${JMX_FLAG}.${name}=`));
-  const ignored = flags.filter((flag) => !flag.startsWith('-D') || isFor(flag, 'port', 'rmi.port'));
-  const others = flags.filter((flag) => !ignored.includes(flag) && !isFor(flag, 'authenticate', 'ssl'));
+  const findFlag = (name: string) => flags.findLast((flag) => flag.startsWith(`${JMX_FLAG}.${name}=`));
+  const isOn = (name: string) => String(/=true$/i.test(findFlag(name) ?? '=true'));
+  const ownPortPattern = findFlag('port') ? undefined : /jmxremote\.(authenticate|ssl)=/;
+  const replacedPattern = read('KAFKA_JMX_PORT')
+    ? /jmxremote\.(authenticate|ssl|port|rmi\.port|local\.only)=|^-Djava\.rmi\.server\.hostname=/
+    : ownPortPattern;
   return {
     assignments: [
       ['JMXAUTH', isOn('authenticate')],
       ['JMXSSL', isOn('ssl')],
-      ['SERVER_JVMFLAGS', others.join(' ') || undefined],
+      ['SERVER_JVMFLAGS', flags.filter((flag) => !replacedPattern?.test(flag)).join(' ') || undefined],
     ],
-    ...(ignored.length > 0 && {
-      behaviorChange: {
-        problem: 'only its system properties take effect, except for the ports',
-        remedy: 'set the port in KAFKA_JMX_PORT, and move other flags to JVMFLAGS',
-      },
-    }),
   };
 }
 
@@ -148,11 +142,20 @@ export const confluent: ImageProfile = {
     ZOOKEEPER_WEIGHTS: createNumberedListRule('weight'),
     ZOOKEEPER_LOG4J_ROOT_LOGLEVEL: 'ZK_LOG_LEVEL',
     ZOOKEEPER_TOOLS_LOG4J_LOGLEVEL: {},
+    // The JVM flags are in the order of kafka-run-class.sh.
     KAFKA_HEAP_OPTS: createJvmFlagsRule('ZK_HEAP_SIZE', /^-Xmx(\S+)$/, /^-Xm[xs]/),
+    KAFKA_JVM_PERFORMANCE_OPTS: 'SERVER_JVMFLAGS',
+    KAFKA_GC_LOG_OPTS: 'SERVER_JVMFLAGS',
+    KAFKA_JMX_OPTS: translateJmxOptions,
+    KAFKA_LOG4J_OPTS: (value) => ({
+      assignments: [
+        ['SERVER_JVMFLAGS', value.replaceAll(/-Dlog4j2?\.configuration\S*/g, '').trim() || undefined],
+      ],
+      behaviorChange: { problem: 'a Log4j configuration has no effect', remedy: 'use ZK_LOG_LEVEL instead' },
+    }),
     // The flag -Dzookeeper.4lw.commands.whitelist is translated to the zoo.cfg key of the same name. As a JVM flag it
     // would have no effect, because the zoo.cfg that zk-entrypoint generates always sets that key.
     KAFKA_OPTS: createJvmFlagsRule('4lw.commands.whitelist', /^-Dzookeeper\.4lw\.commands\.whitelist=(.+)$/),
-    KAFKA_JVM_PERFORMANCE_OPTS: 'SERVER_JVMFLAGS',
     // Kafka's kafka-run-class script consumes -name, -loggc and -daemon from EXTRA_ARGS, and passes the rest to the
     // JVM.
     EXTRA_ARGS: (value) => ({
@@ -163,13 +166,10 @@ export const confluent: ImageProfile = {
         ],
       ],
     }),
-    KAFKA_JMX_OPTS: translateJmxOptions,
     KAFKA_JMX_PORT: 'JMXPORT',
     KAFKA_JMX_HOSTNAME: 'JMXHOSTNAME',
   },
   ignoredVariables: {
-    KAFKA_GC_LOG_OPTS: 'JVMFLAGS',
-    KAFKA_LOG4J_OPTS: 'ZK_LOG_LEVEL',
     ZOOKEEPER_LOG4J_LOGGERS: 'JVMFLAGS=-Dlogback.configurationFile=…',
     ZOOKEEPER_4LW_COMMANDS_WHITELIST: 'ZK_4LW_WHITELIST',
     // Confluent's image writes the next three variables to zoo.cfg, but ZooKeeper ignores them there

@@ -31,10 +31,17 @@ export function dropImageDefaults(variables: Variables): Variables {
 
 /**
  * Checks whether a variable belongs to Kafka's startup scripts, which Confluent's ZooKeeper image uses. Other programs
- * use these variables too, so they are translated only if Confluent's image has been detected.
+ * use these variables too, so they are translated only if the deployment uses those scripts.
  */
 export function isKafkaVariable(name: string): boolean {
   return name.startsWith('KAFKA_') || name.startsWith('EXTRA_ARGS');
+}
+
+/** Checks whether Kafka's scripts would start the server. Confluent's image and our zookeeper-server-start set COMPONENT. */
+export function usesKafkaScripts(variables: Variables): boolean {
+  return (
+    variables['COMPONENT'] === 'zookeeper' || /\.properties$/.test(variables['ZK_ZOO_CFG']?.trim() ?? '')
+  );
 }
 
 /** Returns the variables that look like those of another ZooKeeper image, with their values. Empty variables are skipped. */
@@ -52,9 +59,7 @@ export function listOtherImageVariables(variables: Variables): (readonly [name: 
 
 /** Checks whether a variable of another image may contain a password, in which case the JVM must not inherit it. */
 export function isOtherImageSecret(name: string): boolean {
-  return /^(ZOO(KEEPER)?_\w*PASSWORDS?|ZOO_CFG_.*|KAFKA_(HEAP_|JMX_|JVM_PERFORMANCE_)?OPTS|EXTRA_ARGS)$/s.test(
-    name,
-  );
+  return /^(ZOO(KEEPER)?_\w*PASSWORDS?|ZOO_CFG_.*|KAFKA_\w*OPTS|EXTRA_ARGS)$/s.test(name);
 }
 
 /**
@@ -104,6 +109,7 @@ export const OTHER_IMAGE_DATA_DIRS: readonly string[] = [
 const OTHER_IMAGE_CONFIG_PATHS = [
   '/conf/zoo.cfg',
   '/opt/bitnami/zookeeper/conf/zoo.cfg',
+  '/opt/bitnami/zookeeper/conf.default/zoo.cfg',
   '/bitnami/zookeeper/conf/zoo.cfg',
 ] as const;
 

@@ -189,24 +189,23 @@ function chooseLogDirectory(dataDir: string, imageLogDir: string, inspector: Dir
 
 /**
  * Points ZK_CONF_DIR and ZK_LOG_DIR at the configuration and log directories of the image that the user is migrating
- * from, if volumes are mounted there. A directory that contains the user's own zoo.cfg is never chosen, because
- * zk-entrypoint would overwrite that file.
+ * from, if volumes are mounted there. A directory that contains the user's own zoo.cfg or scripts is never chosen,
+ * because zk-entrypoint would overwrite them.
  */
 export function resolveWritableDirs(
   values: TranslatedValues,
-  { profile, configPath = '' }: { profile: ImageProfile | undefined; configPath: string | undefined },
+  { profile, userPaths }: { profile: ImageProfile | undefined; userPaths: readonly string[] },
   { variables, inspector }: TranslationInput,
 ): void {
+  const findUserFile = (directory: string) => userPaths.find((path) => path.startsWith(`${directory}/`));
   for (const [variable, directory] of Object.entries(profile?.writableDirs ?? {})) {
     const isConfigured = values.has(variable) || !isUnsetOrDefault(variable, variables);
     const isUsable = inspector.isMounted?.(directory) && inspector.findData?.(directory) !== 'absent';
-    if (profile && !isConfigured && !configPath.startsWith(`${directory}/`) && isUsable)
+    if (profile && !isConfigured && !findUserFile(directory) && isUsable)
       values.set(variable, createDirectoryValue(directory, profile));
   }
-  if (
-    configPath.startsWith(`${DEFAULT_DIRECTORIES.ZK_CONF_DIR}/`) &&
-    isUnsetOrDefault('ZK_CONF_DIR', variables)
-  )
+  const configPath = findUserFile(DEFAULT_DIRECTORIES.ZK_CONF_DIR);
+  if (configPath !== undefined && isUnsetOrDefault('ZK_CONF_DIR', variables))
     values.set(
       'ZK_CONF_DIR',
       createTranslatedValue(FALLBACK_CONF_DIR, `${configPath}, which must not be overwritten`),

@@ -2,8 +2,10 @@ import type { FileText } from '../../util/input.ts';
 import { RENDERED_FILE_HEADER } from '../render/properties.ts';
 import { isRenderedServerConfig, ORIGINAL_CONFIG_SUFFIX } from '../render/zoo-cfg.ts';
 import { parseJavaProperties } from '../settings/types/extra-config.ts';
+import { CONFLUENT_TEMPLATE_PATH, renderConfluentTemplate } from './confluent-template.ts';
 import {
   getRenderedConfigPath,
+  IMAGE_DATA_DIRS,
   isGeneratedConfig,
   isUnsetOrDefault,
   listConfigPaths,
@@ -11,7 +13,6 @@ import {
   listOverwrittenConfigs,
 } from './detect.ts';
 import type { Assignment, CompatFinding, ImageProfile, TranslationInput } from './image-profile.ts';
-import { parseShellAssignments } from './shell-variables.ts';
 
 export interface MountedConfig {
   readonly path: string;
@@ -19,9 +20,20 @@ export interface MountedConfig {
   readonly id: ImageProfile['id'];
   /** The entries of the file. As in ZooKeeper, the last occurrence of a key wins. */
   readonly keys: readonly Assignment[];
-  /** The JVM and JMX variables from java.env and zookeeper-env.sh in the same directory. */
-  readonly envVariables: readonly Assignment[];
-  readonly findings: readonly CompatFinding[];
+  /** If the file is a template, the variables that it reads. */
+  readonly usedVariables?: readonly string[];
+}
+
+type ConfigFiles = Pick<TranslationInput, 'variables' | 'readText'>;
+
+export function findMountedConfigPath({ variables, readText }: ConfigFiles): string | undefined {
+  return listConfigPaths(variables).find((path) => parseZooCfg(readText(path)) !== undefined);
+}
+
+/** Lists the directories from which the other images read their configuration. One with a mounted zoo.cfg comes first. */
+export function listConfigDirs(input: ConfigFiles): string[] {
+  const paths = [findMountedConfigPath(input) ?? [], listConfigPaths(input.variables)].flat();
+  return [...new Set(paths.map((path) => path.slice(0, path.lastIndexOf('/'))))];
 }
 
 /**
@@ -38,9 +50,9 @@ export function readMountedConfig(
   const { variables, readText } = input;
   const missingFileFinding = findMissingConfig(input);
   if (missingFileFinding !== undefined) return missingFileFinding;
-  const path = listConfigPaths(variables).find((candidate) => parseZooCfg(readText(candidate)) !== undefined);
+  const path = findMountedConfigPath(input);
   const entries = path === undefined ? undefined : parseZooCfg(readUserConfig(path, input));
-  if (path === undefined || entries === undefined) return undefined;
+  if (path === undefined || entries === undefined) return readTemplate(input);
   if (typeof entries === 'string') return createUnreadableFinding(path, entries);
   if (path === getRenderedConfigPath(variables) && !isUnsetOrDefault('ZK_CONF_DIR', variables))
     return {
@@ -61,12 +73,31 @@ export function readMountedConfig(
   // has a separate log directory by default, so dataLogDir is set explicitly to keep the logs where they are.
   const dataDir = entries.get('dataDir');
   if (dataDir !== undefined && !entries.has('dataLogDir')) entries.set('dataLogDir', dataDir);
-  return {
-    path,
-    id: path.includes('bitnami') ? 'bitnami' : 'docker-library',
-    keys: [...entries],
-    ...readAdjacentFiles(path.slice(0, path.lastIndexOf('/')), input),
-  };
+  return { path, id: path.includes('bitnami') ? 'bitnami' : 'docker-library', keys: [...entries] };
+}
+
+/** Renders Confluent's template, if there is one. The image uses the result instead of its own list of variables. */
+function readTemplate({ variables, readText }: ConfigFiles): MountedConfig | CompatFinding | undefined {
+  const path = CONFLUENT_TEMPLATE_PATH;
+  const file = readText(path);
+  if (!file.ok) return file.exists ? createUnreadableFinding(path, file.problem) : undefined;
+  const text = renderConfluentTemplate(file.text, variables);
+  if (text === undefined)
+    return {
+      code: 'ZK-DIALECT-014',
+      subject: path,
+      problem: 'the template does more than set keys from text and variables, so its result is unknown',
+      remedy: 'set the keys that you have added to it in ZK_EXTRA_CONFIG, and remove the file',
+    };
+  // The usual directories are left to detection, which keeps the transaction logs on a volume.
+  const { data, log } = IMAGE_DATA_DIRS.confluent;
+  const entries = new Map(parseJavaProperties(text).filter(([key, value]) => key !== '' && value !== ''));
+  if (entries.get('dataDir') === data && entries.get('dataLogDir') === log)
+    for (const key of ['dataDir', 'dataLogDir']) entries.delete(key);
+  else if (!entries.has('dataLogDir') && entries.has('dataDir'))
+    entries.set('dataLogDir', entries.get('dataDir') ?? '');
+  const usedVariables = file.text.match(/\w+/g) ?? [];
+  return entries.size > 0 ? { path, id: 'confluent', keys: [...entries], usedVariables } : undefined;
 }
 
 /** With dynamic membership, a zoo.cfg on the data volume may have been replaced. The user's file is then beside it. */
@@ -133,15 +164,11 @@ export function parseZooCfg(file: FileText): Map<string, string> | string | unde
   return isText ? keys : 'is not UTF-8 text';
 }
 
-function createUnreadableFinding(
-  path: string,
-  problem: string,
-  neededFor = 'the server list',
-): CompatFinding {
+function createUnreadableFinding(path: string, problem: string): CompatFinding {
   return {
     code: 'ZK-DIALECT-010',
     subject: path,
-    problem: `the file ${problem}, and it may be needed for ${neededFor}`,
+    problem: `the file ${problem}, and it may be needed for the server list`,
     remedy: {
       kubernetes:
         "make it readable by the container's user (defaultMode, fsGroup), correct it, or remove the mount",
@@ -149,68 +176,4 @@ function createUnreadableFinding(
       machine: 'make it readable by the ZooKeeper user, or correct it',
     },
   };
-}
-
-/**
- * Matches the variables that zk-entrypoint reads from java.env and zookeeper-env.sh. Each of them is also a
- * zk-entrypoint setting of the same name.
- */
-export const SUPPORTED_VARIABLE_PATTERN =
-  /^(JVMFLAGS|SERVER_JVMFLAGS|JMX(DISABLE|PORT|LOCALONLY|AUTH|SSL|LOG4J|HOSTNAME))$/;
-
-export const ADJACENT_FILES = ['zookeeper-env.sh', 'java.env', 'logback.xml', 'log4j.properties'];
-
-/** Checks whether a logging configuration takes effect because a JVM flag names it. */
-export function isNamedByFlag(path: string, variables: TranslationInput['variables']): boolean {
-  return ['JVMFLAGS', 'SERVER_JVMFLAGS'].some((name) => variables[name]?.includes(path));
-}
-
-export function getAdjacentFileRemedy(path: string): string {
-  return /env(\.sh)?$/.test(path)
-    ? 'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)'
-    : 'set ZK_LOG_LEVEL, or pass your own logging configuration as docs/monitoring.md#logs describes';
-}
-
-/**
- * Reads the JVM options from the files next to a mounted zoo.cfg, and warns about everything else in those files.
- * ZooKeeper's own scripts source zookeeper-env.sh and java.env from that directory. They also put the directory first
- * on the class path, so its logging configuration applies (bin/zkEnv.sh, bin/zkServer.sh).
- */
-function readAdjacentFiles(
-  directory: string,
-  { variables, readText }: TranslationInput,
-): Pick<MountedConfig, 'envVariables' | 'findings'> {
-  const findings: CompatFinding[] = [];
-  const values = new Map<string, string>();
-  for (const name of ADJACENT_FILES) {
-    const path = `${directory}/${name}`;
-    const file = readText(path);
-    const isShellScript = name.includes('env');
-    if (!file.ok && file.exists && isShellScript)
-      findings.push(createUnreadableFinding(path, file.problem, 'JVM flags'));
-    if (!file.ok || (!isShellScript && isNamedByFlag(path, variables))) continue;
-    const script = parseShellAssignments(isShellScript ? file.text : '', {
-      ...variables,
-      ...Object.fromEntries(values),
-    });
-    for (const [key, value] of script.values) values.set(key, value);
-    const ignoredParts = [...script.values.keys()].filter(
-      (key) => !SUPPORTED_VARIABLE_PATTERN.test(key) && key !== 'ZK_SERVER_HEAP',
-    );
-    if (script.unparsedLines.length > 0) ignoredParts.push('lines other than NAME=value');
-    if (!isShellScript || ignoredParts.length > 0)
-      findings.push({
-        code: 'ZK-DIALECT-011',
-        subject: path,
-        problem: isShellScript
-          ? `only JVM options are read from this file, and these parts have no effect: ${ignoredParts.join(', ')}`
-          : 'the file is not used, and logs go to standard output',
-        remedy: getAdjacentFileRemedy(path),
-      });
-  }
-  const heapSizeMiB = values.get('ZK_SERVER_HEAP');
-  // As in zkEnv.sh, the heap size comes first, so that the other flags can override it.
-  if (heapSizeMiB)
-    values.set('SERVER_JVMFLAGS', `-Xmx${heapSizeMiB}m ${values.get('SERVER_JVMFLAGS') ?? ''}`.trim());
-  return { envVariables: [...values].filter(([name]) => SUPPORTED_VARIABLE_PATTERN.test(name)), findings };
 }

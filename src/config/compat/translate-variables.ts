@@ -1,26 +1,27 @@
 import { formatShortList } from '../../util/escape.ts';
-import type { Variables } from '../../util/input.ts';
 import { FOUR_LETTER_WORDS } from '../../zookeeper/four-letter/query-result.ts';
 import type { Origin, RawValue } from '../settings/read-setting.ts';
 import { splitList } from '../settings/setting.ts';
+import { readSampleKeys } from './bitnami.ts';
 import { setClientTlsMode } from './client-ports.ts';
-import { isVariableSet } from './detect.ts';
+import { confluent } from './confluent.ts';
+import { isKafkaVariable, isVariableSet } from './detect.ts';
 import type {
   Assignment,
   CompatFinding,
   ImageProfile,
   TranslatedValues,
   Translation,
+  TranslationInput,
 } from './image-profile.ts';
 import { joinValues } from './map-to-settings.ts';
 import type { MountedConfig } from './mounted-zoo-cfg.ts';
 
-interface TranslationContext {
+interface TranslationContext extends Pick<TranslationInput, 'variables' | 'readText'> {
   readonly profile: ImageProfile;
   readonly config: MountedConfig | undefined;
   /** True if ZK_REPLICAS defines the members. A server list in a variable such as ZOO_SERVERS is then ignored. */
   readonly usesZkReplicas: boolean;
-  readonly variables: Variables;
 }
 
 type ServerEntry = readonly [key: string, value: RawValue];
@@ -31,7 +32,7 @@ type ServerEntry = readonly [key: string, value: RawValue];
  */
 export function translateVariables(
   imageVariables: ReadonlyMap<string, RawValue>,
-  { profile, config, usesZkReplicas, variables }: TranslationContext,
+  { profile, config, usesZkReplicas, variables, readText }: TranslationContext,
 ): { readonly values: TranslatedValues; readonly findings: readonly CompatFinding[] } {
   const findings: CompatFinding[] = [];
   const values: TranslatedValues = new Map();
@@ -46,19 +47,22 @@ export function translateVariables(
     }
   };
 
-  for (const [name, { text, origin }] of sortByRuleOrder(imageVariables, profile)) {
+  if (config === undefined && profile.id === 'bitnami')
+    applyAssignments(readSampleKeys(readText), { kind: 'foreign', label: 'zoo_sample.cfg' });
+  const rules = { ...confluent.rules, ...profile.rules };
+  for (const [name, { text, origin }] of sortByRuleOrder(imageVariables, Object.keys(rules))) {
     // A variable without its own translation has the form ZOO_CFG_key. The part after the prefix is the zoo.cfg key,
     // with underscores instead of dots.
-    const rule = profile.rules[name] ?? name.slice(profile.prefix?.length).replaceAll('_', '.');
+    const rule = rules[name] ?? name.slice(profile.prefix?.length).replaceAll('_', '.');
     const result =
       typeof rule === 'function' ? rule(text, (variable) => imageVariables.get(variable)?.text) : rule;
     const { assignments = [], behaviorChange }: Translation =
       typeof result === 'string' ? { assignments: [[result, text]] } : result;
     // If a zoo.cfg is mounted, the other images ignore every variable that sets a zoo.cfg key. They still read the
     // variables for the server id, the heap size and logging. Those are translated to uppercase names such as ZK_MYID,
-    // so only assignments to uppercase names are kept.
+    // so only assignments to uppercase names are kept. JVM flags always apply.
     const effectiveAssignments = assignments.filter(
-      ([target]) => config === undefined || /^[A-Z0-9_]+$/.test(target),
+      ([target]) => config === undefined || isKafkaVariable(name) || /^[A-Z0-9_]+$/.test(target),
     );
     if (effectiveAssignments.length < assignments.length)
       findings.push({
@@ -71,11 +75,8 @@ export function translateVariables(
       findings.push({ code: 'ZK-DIALECT-005', subject: name, ...behaviorChange });
     applyAssignments(effectiveAssignments, origin);
   }
-  if (config !== undefined) {
+  if (config !== undefined)
     applyAssignments(config.keys, { kind: 'foreign', label: `${config.path} (mounted)` });
-    applyAssignments(config.envVariables, { kind: 'foreign', label: `the files next to ${config.path}` });
-    findings.push(...config.findings);
-  }
 
   const serverListOrigin = servers[0]?.[1].origin;
   if (serverListOrigin !== undefined && usesZkReplicas)
@@ -110,9 +111,8 @@ export function translateVariables(
  */
 function sortByRuleOrder(
   variables: ReadonlyMap<string, RawValue>,
-  profile: ImageProfile,
+  order: readonly string[],
 ): [string, RawValue][] {
-  const order = Object.keys(profile.rules);
   const getPosition = (name: string) => (order.includes(name) ? order.indexOf(name) : order.length);
   return [...variables].toSorted(([a], [b]) => getPosition(a) - getPosition(b));
 }

@@ -1,6 +1,5 @@
 import { parseMyid } from '../ensemble/myid-file.ts';
 import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
-import { listAccessRules } from './access-rules.ts';
 import {
   IMAGE_DATA_DIRS,
   isKafkaVariable,
@@ -8,6 +7,7 @@ import {
   isVariableSet,
   OTHER_IMAGE_DATA_DIRS,
   readDirectoryVariable,
+  usesKafkaScripts,
 } from './detect.ts';
 import { resolveDataDirs, resolveWritableDirs } from './directories.ts';
 import {
@@ -29,6 +29,7 @@ import {
   isOfficialServerList,
 } from './select-profile.ts';
 import { countListedMembers } from './server-lists.ts';
+import { listStartScripts } from './start-scripts.ts';
 import { translateVariables } from './translate-variables.ts';
 
 interface TranslationResult {
@@ -64,23 +65,31 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
 
   const findProfile = (id: ImageProfile['id'] | undefined) =>
     imageProfiles.find((candidate) => candidate.id === id);
-  const profile = findProfile(from) ?? detection.profile ?? findProfile(mountedConfig?.id);
+  const defaultProfile = findProfile(usesKafkaScripts(variables) ? 'confluent' : mountedConfig?.id);
+  const profile = findProfile(from) ?? detection.profile ?? defaultProfile;
+  // Only Kafka's scripts read the KAFKA_* variables.
+  const readsKafkaVariables = [profile?.id, defaultProfile?.id].includes('confluent');
   const imageVariables = readImageVariables(
-    hasMixedImages ? [] : foreignVariables,
+    foreignVariables.filter(({ name }) => (isKafkaVariable(name) ? readsKafkaVariables : !hasMixedImages)),
     { profile, hasReplicasOrEnsemble },
     input,
   );
   const translated =
     profile &&
-    translateVariables(imageVariables.values, { profile, config: mountedConfig, usesZkReplicas, variables });
+    translateVariables(imageVariables.values, { ...input, profile, config: mountedConfig, usesZkReplicas });
   const values: TranslatedValues = translated?.values ?? new Map();
   findings.push(
-    ...imageVariables.findings,
-    ...(translated?.findings ?? []),
+    ...[...imageVariables.findings, ...(translated?.findings ?? [])].filter(
+      ({ code, subject }) => code !== 'ZK-DIALECT-005' || !mountedConfig?.usedVariables?.includes(subject),
+    ),
     ...resolveDataDirs(values, profile, input),
   );
   if (!hasReplicasOrEnsemble) findings.push(...preferMyidFile(values, input));
-  resolveWritableDirs(values, { profile, configPath: mountedConfig?.path }, input);
+  resolveWritableDirs(
+    values,
+    { profile, userPaths: [mountedConfig?.path ?? [], listStartScripts(input)].flat() },
+    input,
+  );
 
   if (!hasReplicasOrEnsemble && !values.has('ZK_ENSEMBLE')) {
     const ignoredServerListFinding = findIgnoredServerList(input);
@@ -159,9 +168,8 @@ function readImageVariables(
   const findings: CompatFinding[] = [];
   for (const variable of variables) {
     const { fullName, value, name } = variable;
-    // Skip KAFKA_* variables unless the user is migrating from Confluent's image, the only one that reads them.
-    if (isKafkaVariable(fullName) && profile?.id !== 'confluent') continue;
-    if (profile === undefined || !variable.profiles.includes(profile) || name in profile.ignoredVariables) {
+    const isRead = profile !== undefined && (isKafkaVariable(name) || variable.profiles.includes(profile));
+    if (!isRead || name in profile.ignoredVariables) {
       findings.push(createIgnoredVariableFinding(variable, profile));
     } else if (name === fullName) {
       // As in Bitnami's scripts, NAME_FILE takes precedence over NAME.
@@ -211,15 +219,14 @@ function suggestsEnsemble(variables: TranslationInput['variables']): boolean {
   );
 }
 
-/** Matches a `NAME=value` of another image that turns on TLS or authentication. */
+/** Matches a `NAME=value` of another image that turns on TLS or authentication, or that can set any zoo.cfg key. */
 const ACCESS_RULE_PATTERN =
-  /^(ZOO_(ENABLE_(QUORUM_)?AUTH|TLS_\w+_ENABLE)|ZOOKEEPER_SSL_QUORUM)(=(1|yes|true)$|_FILE=)|^ZOOKEEPER_(SECURE_CLIENT_PORT|AUTH_PROVIDER_\w+)=/i;
+  /^(ZOO_(ENABLE_(QUORUM_)?AUTH|TLS_\w+_ENABLE)|ZOOKEEPER_SSL_QUORUM)(=(1|yes|true)$|_FILE=)|^ZOOKEEPER_(SECURE_CLIENT_PORT|AUTH_PROVIDER_\w+)=|^ZOO_CFG_/i;
 
-/** Checks whether only the variables of another image turn on TLS or authentication. */
+/** Checks whether only the variables of another image may turn on TLS or authentication. */
 function reliesOnForeignAccessRule({ foreignVariables, variables }: TranslationInput): boolean {
   const isForeignRule = ([name, value]: readonly [string, string]) =>
-    ACCESS_RULE_PATTERN.test(`${name}=${value}`) ||
-    listAccessRules(`${name.replace('ZOO_CFG_', '').replaceAll('_', '.')}=${value}`).length > 0;
+    ACCESS_RULE_PATTERN.test(`${name}=${value}`);
   const isOwnRule = (name: string) =>
     /^ZK_\w*(TLS|USER[S_]|QUORUM_USER|LOGIN|KEYTAB)/.test(name) && variables[name];
   return foreignVariables.some(isForeignRule) && !Object.keys(variables).some(isOwnRule);

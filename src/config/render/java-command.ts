@@ -73,10 +73,10 @@ function buildCacheFlags({ aotCache }: PlanInput): string[] {
     `-XX:AOTCache=${aotCache}`,
     // The cache is trained with these headers, which make the znodes smaller (JEP 519).
     '-XX:+UseCompactObjectHeaders',
-    // At a random address, Java would have to copy the cache into anonymous memory.
+    // At a random address, Java would have to copy the cache into anonymous memory. The options stay unlocked, because
+    // the user may have unlocked them earlier, in JAVA_TOOL_OPTIONS.
     '-XX:+UnlockDiagnosticVMOptions',
     '-XX:ArchiveRelocationMode=0',
-    '-XX:-UnlockDiagnosticVMOptions',
     // With the cache's profiles, the optimizing compiler would start on each method after 2,048 calls, which doubles the
     // CPU time of clients that reconnect. These flags raise that to 32,768. A longer wait costs throughput.
     '-XX:Tier2InvokeNotifyFreqLog=15',

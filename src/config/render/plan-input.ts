@@ -31,6 +31,8 @@ export interface PlanInput {
   /** All JVM arguments, including those from @argument files and from variables such as JAVA_TOOL_OPTIONS. */
   readonly flags?: readonly string[];
   readonly flagReplacements?: FlagReplacements;
+  /** True if the JAAS file has passwords that this ZooKeeper would refuse in FIPS mode. */
+  readonly hasPasswordLogins?: boolean;
   /** True if the JVM should request transparent huge pages for its heap. */
   readonly requestsHugePages?: boolean;
   /** The size of the transaction log volume, if known. */

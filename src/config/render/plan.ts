@@ -59,6 +59,10 @@ export function makePlan(input: PlanInput): Plan {
   };
 }
 
+/** Recognizes a java.env that this or an earlier version has generated. */
+export const GENERATED_JAVA_ENV_PATTERN =
+  /^ZOO_LOG_DIR=.*\nJVMFLAGS="-Xmx\d+[kmgG]? -Xms\d+[kmgG]? \$JVMFLAGS"\n?$/;
+
 /**
  * Renders java.env, which ZooKeeper's shell scripts load (bin/zkEnv.sh). The scripts then use the same heap size and
  * log directory as the server.

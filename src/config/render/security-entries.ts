@@ -118,6 +118,7 @@ function mustDisableFipsMode(input: ZooCfgInput): boolean {
   if (distribution === undefined || getUserValue('fips-mode', input) !== undefined) return false;
   const { version } = distribution;
   return (
+    input.hasPasswordLogins === true ||
     (getQuorumAuthMethod(settings) === 'password' &&
       hasFeature(version, 'fipsForbidsDigestWhereConnecting')) ||
     (getClientAuthMethod(settings) === 'password' && hasFeature(version, 'fipsForbidsDigestWhereAccepting'))

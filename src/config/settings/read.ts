@@ -1,7 +1,6 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import type { Variables } from '../../util/input.ts';
 import { suggestSimilar } from '../../util/suggest.ts';
-import { listAccessRules } from '../compat/access-rules.ts';
 import {
   isServiceLink,
   lookUpVariable,
@@ -86,10 +85,11 @@ function readSettingOrTranslatedValue(
   if (translatedValue === undefined || nativeResult.finding !== undefined) return nativeResult;
   const translatedResult = parseTranslatedValue(setting, translatedValue);
   // If the deployment already uses zk-entrypoint's variables, the other image's variable is probably a leftover. An
-  // invalid value in it is then ignored with a message, and does not prevent startup, unless it holds an access rule.
+  // invalid value in it is then ignored with a message, and does not prevent startup. That does not go for a list of
+  // JVM flags or zoo.cfg keys, whose other items may be access rules.
   const isLeftOverFromMigration =
     (nativeResult.configured !== undefined || hasReplicasOrEnsemble(sources)) &&
-    listAccessRules(translatedValue.text).length === 0;
+    (setting.merge === undefined || !/\s/.test(translatedValue.text));
   if (translatedResult.configured === undefined && isLeftOverFromMigration)
     return { ...nativeResult, finding: createIgnoredValueFinding(setting, translatedValue.origin) };
   if (nativeResult.configured === undefined || translatedResult.configured === undefined)

@@ -130,6 +130,8 @@ export async function resolvePod(
   }
   const configFile = findZkServerCall(commandLine, variables.get('ZOOCFG')?.text)?.configFile;
   if (configFile !== undefined) variables.set('ZK_ZOO_CFG', { text: configFile, origin: '', secret: false });
+  if (/\bzookeeper-server-start\b/.test(commandLine))
+    variables.set('COMPONENT', { text: 'zookeeper', origin: '', secret: false });
   const hasUnknownZooCfg =
     writesZooCfg(commandLine) || isConfigUnknown(description, toPlainVariables(variables));
   if (hasUnknownZooCfg) {
@@ -207,7 +209,7 @@ export async function resolvePod(
     code === 'ZK-DIALECT-010' && unavailablePaths.has(subject);
   // A script that the command runs takes effect, which `start` would see in its variables and files.
   const isAboutOwnScript = ({ code, subject }: Finding) =>
-    code === 'ZK-DIALECT-014' && commandLine.split(/\s+/).includes(subject);
+    /^ZK-DIALECT-01[14]$/.test(code) && commandLine.split(/\s+/).includes(subject);
   for (const finding of resolution.findings) {
     if (unknownSettings.includes(finding.subject) || isAboutOwnScript(finding)) continue;
     const origin = variables.get(finding.subject)?.origin;
@@ -219,21 +221,24 @@ export async function resolvePod(
     );
   }
   const ensemble = isServerListUnknown ? undefined : resolution.unvalidatedConfig?.ensemble;
-  const unavailableZooCfgPaths = [...unavailablePaths].filter((path) => path.includes('zoo.cfg'));
+  const unavailableZooCfgPaths = [...unavailablePaths].filter((path) => /zoo\.cfg|\.template$/.test(path));
   const isConfigUnavailable = resolution.findings.some(
     (finding) => isAboutUnavailableFile(finding) && unavailableZooCfgPaths.includes(finding.subject),
   );
-  const unavailableScripts = isConfigUnavailable
-    ? []
-    : [...unavailablePaths].filter((path) => /(java\.env|zookeeper-env\.sh)$/.test(path));
-  for (const path of unavailableScripts)
-    findings.push(createUnknownValueFinding(`${title} ${path}`, 'the file is not in the input', platform));
+  const skippedScripts = isConfigUnavailable ? [] : resolution.skippedScripts;
+  for (const path of skippedScripts) {
+    const problem = unavailablePaths.has(path)
+      ? 'the file is not in the input'
+      : 'the script runs only in the container';
+    findings.push(createUnknownValueFinding(`${title} ${path}`, problem, platform));
+  }
   const hasKnownDataDirs =
     !hasMissingSource &&
     !hasUnknownZooCfg &&
     !isConfigUnavailable &&
     !unknownVariables.some((variable) => /DATA_(LOG_)?DIR/.test(variable));
-  const lacksSettings = hasMissingSource || hasUnknownZooCfg || isConfigUnavailable;
+  const lacksSettings =
+    hasMissingSource || hasUnknownZooCfg || isConfigUnavailable || skippedScripts.length > 0;
   const access = describePodAccess(resolution.validationInput, { unknownVariables, lacksSettings });
   const isAccessUnknown = access.every(({ admits }) => admits === 'unknown');
   return {
@@ -245,7 +250,6 @@ export async function resolvePod(
     isFullyChecked:
       !isServerListUnknown &&
       !lacksSettings &&
-      unavailableScripts.length === 0 &&
       unknownVariables.every((variable) => CREDENTIAL_NAME_PATTERN.test(variable)) &&
       !findings.some(({ code }) => code === 'ZK-JVM-016'),
     hasKnownDataDirs,

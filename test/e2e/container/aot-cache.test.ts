@@ -10,7 +10,13 @@ describe.skipIf(!canRunContainers).each([
   const network = useContainerNetwork(`aot-${name}`);
 
   it(`leaves the classes to ${source}, and logs no error`, async () => {
-    const variables = { JVMFLAGS: `${flag} -Xlog:class+load:file=/tmp/classes` };
+    // Diagnostic flags stay unlocked beside those of the cache, and Java can log to a directory of Confluent's image.
+    const migratedFlags =
+      name === 'unfitting' ? '-XX:+DebugNonSafepoints -Xlog:gc:file=/var/log/kafka/gc.log' : '';
+    const variables = {
+      JAVA_TOOL_OPTIONS: migratedFlags && '-XX:+UnlockDiagnosticVMOptions',
+      JVMFLAGS: `${flag} ${migratedFlags} -Xlog:class+load:file=/tmp/classes`,
+    };
     const pod = await startPod(network(), { ordinal: 0, variables });
     await waitForServingPod(pod);
     const { stdout } = await pod.exec('grep', 'zkentrypoint.QuorumPeerMain source', '/tmp/classes');

@@ -146,7 +146,7 @@ describe('check, check --manifest, render and start', () => {
         ?.content.toString()
         .replace('</configuration>', (end) => `${/```xml\n(.*?)```/s.exec(guide)?.[1]}${end}`);
       const files = {
-        [`${directory}/zookeeper-env.sh`]: 'JVMFLAGS=-Xmx1g',
+        [`${directory}/zookeeper-env.sh`]: 'CLASSPATH=/old',
         [`${directory}/logback.xml`]: logback ?? '',
       };
       mkdirSync(directory);
@@ -158,8 +158,9 @@ describe('check, check --manifest, render and start', () => {
       await waitForServingMembers(member);
       // Only in the manifest is the file on a mount.
       expect(manifest.output).toMatch(/ZK-DIALECT-011 .*logback.xml.*monitoring.md/);
-      for (const { output } of [...local, manifest, { output: member.readLog() }])
-        expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*JVMFLAGS/);
+      expect(manifest.output).toMatch(/zookeeper-env.sh.*not checked completely/s);
+      for (const { output } of [...local, { output: member.readLog() }])
+        expect(output).toMatch(/ZK-DIALECT-011 .*zookeeper-env.sh.*CLASSPATH/);
       expect(member.readLog()).not.toMatch(/ZK-DIALECT-011 .*logback.xml/);
       await write(member, '/logged', '');
       const log = readFileSync(join(logDir, 'zookeeper.log'), 'utf8');

@@ -74,8 +74,8 @@ it.each<[string, RegExp, Change[]]>([
     mount('/conf/zookeeper-env.sh', { configMap: { name: 'absent' } }, 'k'),
   ],
   [
-    'an unused java.env',
-    /ZK-DIALECT-011 .*java.env.*would start/s,
+    'a java.env, which is not run,',
+    /java.env: the script runs only in the container.*not checked completely/s,
     [
       ...mount('/conf/java.env', { configMap: { name: 'zk-config' } }, 'env'),
       ['ConfigMap/zk-config data.env', 'JVMFLAGS=-Xmx1g'],

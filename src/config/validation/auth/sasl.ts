@@ -6,6 +6,7 @@ import {
   findOwnJaasFile,
   getSectionName,
   JAAS_PROPERTY,
+  type JaasInput,
   listLoginModules,
   readJaasConfig,
 } from '../../access/jaas-config.ts';
@@ -91,31 +92,39 @@ export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
       remedy:
         'replace that module with org.apache.zookeeper.server.auth.DigestLoginModule, which reads the same user_ options',
     });
-  const version = input.distribution?.version;
-  if (version === undefined || !isFipsMode(input)) return;
-  const createFipsFinding = (problem: string) =>
-    createFinding('ZK-CONFIG-009', {
-      subject: 'ZK_EXTRA_CONFIG',
+  if (!isFipsMode(input)) return;
+  for (const problem of listFipsConflicts(input))
+    yield createFinding('ZK-CONFIG-009', {
+      subject: getEffectiveValue(input, 'fips-mode')?.subject ?? 'ZK_EXTRA_CONFIG',
       problem,
       remedy:
-        'add fips-mode=false to ZK_EXTRA_CONFIG and -Dzookeeper.fips-mode=false to clients of version 3.9.4 or later, or use Kerberos or TLS',
+        'set fips-mode=false, and give clients of version 3.9.4 or later -Dzookeeper.fips-mode=false, or use Kerberos or TLS',
     });
+}
+
+/** Describes the logins in the JAAS file that FIPS mode would break. */
+export function listFipsConflicts(input: JaasInput): string[] {
+  const version = input.distribution?.version;
+  if (version === undefined) return [];
   // Only the QuorumLearner section, which the connecting member uses, needs to be checked. The accepting member has to
   // use the same login module.
-  const learnerSection = listLoginModules(input, 'QuorumLearner');
-  const usesQuorumDigest = isKeyEnabled(input, 'quorum.auth.enableSasl') && usesDigest(learnerSection);
-  if (usesQuorumDigest && hasFeature(version, 'fipsForbidsDigestWhereConnecting'))
-    yield createFipsFinding(
-      'the JAAS file uses DIGEST-MD5 between members, which FIPS mode forbids, so no quorum would form',
-    );
-  if (usesDigest(serverSection) && hasFeature(version, 'fipsForbidsDigestWhereAccepting'))
-    yield createFipsFinding(
-      'the JAAS file uses DIGEST-MD5 for clients, which FIPS mode forbids, so every client would get AuthFailed',
-    );
+  const usesQuorumDigest =
+    isKeyEnabled(input, 'quorum.auth.enableSasl') && usesDigest(listLoginModules(input, 'QuorumLearner'));
+  return [
+    ...(usesQuorumDigest && hasFeature(version, 'fipsForbidsDigestWhereConnecting')
+      ? ['the JAAS file uses DIGEST-MD5 between members, which FIPS mode forbids, so no quorum would form']
+      : []),
+    ...(usesDigest(listLoginModules(input, 'Server')) &&
+    hasFeature(version, 'fipsForbidsDigestWhereAccepting')
+      ? [
+          'the JAAS file uses DIGEST-MD5 for clients, which FIPS mode forbids, so every client would get AuthFailed',
+        ]
+      : []),
+  ];
 }
 
 function usesDigest(modules: readonly LoginModule[] = []): boolean {
-  return modules.some(({ className }) => /\bDigestLoginModule$/.test(className));
+  return modules.some(({ className }) => /\b(Digest|Plain)LoginModule$/.test(className));
 }
 
 /** Reports a JAAS file on which ZooKeeper exits (ServerCnxnFactory.configureSaslLogin, QuorumPeer.initialize). */

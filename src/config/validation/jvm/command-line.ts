@@ -68,7 +68,10 @@ export function readArgumentFile(
 ): { readonly prefix: string; readonly text: string } | undefined {
   const [, prefix = '', path] = /^(@|-XX:VMOptionsFile=)(.+)/.exec(argument) ?? [];
   const file = path === undefined ? undefined : (podFiles?.readText ?? readText)?.(path);
-  return file?.ok ? { prefix, text: file.text.replaceAll(/^\s*#.*/gm, '') } : undefined;
+  if (!file?.ok) return undefined;
+  // In an @file, a comment starts at any # outside quotes, and takes the word that it interrupts with it (args.c).
+  const commentPattern = prefix === '@' ? /("[^"\n]*"|'[^'\n]*')|[^\s"'#]*#.*/g : /()^\s*#.*/gm;
+  return { prefix, text: file.text.replaceAll(commentPattern, '$1') };
 }
 
 /** Lists the user's arguments that reach the JVM. */

@@ -6,6 +6,7 @@ import {
   suggestFixForIneffectiveKey,
 } from '../../../zookeeper/config-keys.ts';
 import { parseDebuggerFlag } from '../../access/listeners.ts';
+import { GENERATED_JAVA_ENV_PATTERN } from '../../render/plan.ts';
 import { RENDERED_FILE_HEADER } from '../../render/properties.ts';
 import { isLoopback } from '../../settings/types/hosts.ts';
 import { getSystemProperty } from '../effective-values.ts';
@@ -179,21 +180,11 @@ export function* checkJuteMaxBuffer(input: ValidationInput): Generator<Finding> 
     });
 }
 
-/**
- * Recognizes a java.env file that zk-entrypoint generated (config/render/plan.ts). The pattern must also keep matching
- * the files of earlier versions.
- */
-const GENERATED_JAVA_ENV_PATTERN = /^JVMFLAGS="-Xmx\d+[kmgG]? -Xms\d+[kmgG]? \$JVMFLAGS"$/m;
-
-/**
- * Reports a user's zoo.cfg or java.env that `zkServer.sh` would read (bin/zkEnv.sh), but that zk-entrypoint ignores.
- * /conf/java.env is reported only if /conf/zoo.cfg is missing, because zk-entrypoint reads the two files together.
- */
+/** Reports a user's zoo.cfg or java.env in ZK_CONF_DIR, where zk-entrypoint overwrites it. */
 export function* checkIgnoredConfigFiles(input: ValidationInput): Generator<Finding> {
   if (!areValuesKnown(input, 'confDir')) return;
   const { confDir } = input.settings;
-  const mountedJavaEnvPaths = input.readText?.('/conf/zoo.cfg').ok ? [] : ['/conf/java.env'];
-  for (const path of new Set([`${confDir}/zoo.cfg`, `${confDir}/java.env`, ...mountedJavaEnvPaths])) {
+  for (const path of [`${confDir}/zoo.cfg`, `${confDir}/java.env`]) {
     const file = input.readText?.(path);
     if (
       !file?.ok ||
@@ -207,7 +198,7 @@ export function* checkIgnoredConfigFiles(input: ValidationInput): Generator<Find
       problem: 'the file is ignored, because zk-entrypoint generates it from environment variables',
       remedy: path.endsWith('zoo.cfg')
         ? 'move the lines to ZK_EXTRA_CONFIG, or mount the file at /conf/zoo.cfg, where zk-entrypoint reads it'
-        : 'set the variables from the file in the pod spec, and remove the file',
+        : 'mount the file at /conf/java.env, where zk-entrypoint reads it',
     });
   }
 }

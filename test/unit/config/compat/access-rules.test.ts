@@ -1,8 +1,10 @@
 /** A protection that the previous image applied takes effect, or the server does not start. */
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { describeAccess } from '../../../../src/config/access/describe-access.ts';
 import { RENDERED_FILE_HEADER } from '../../../../src/config/render/properties.ts';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
+import { getEffectiveValue } from '../../../../src/config/validation/effective-values.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 
@@ -11,8 +13,14 @@ const CONFLUENT = { ZOOKEEPER_CLIENT_PORT: '2181' };
 const OFFICIAL = { ZOO_MY_ID: '1' };
 const BITNAMI = { ALLOW_ANONYMOUS_LOGIN: 'yes' };
 const SASL_FLAG = '-Dzookeeper.sessionRequireClientSASLAuth=true';
-const TEMPLATE = '/etc/confluent/docker/zookeeper.properties.template';
 const BITNAMI_DIR = '/opt/bitnami/zookeeper/conf';
+const readScript = (name: string) =>
+  readFileSync(new URL(`../../../../image/other-images/${name}`, import.meta.url), 'utf8');
+const OWN_IMAGE = {
+  '/docker-entrypoint.sh': readScript('entrypoint'),
+  '/etc/confluent/docker/run': readScript('run'),
+  '/opt/bitnami/scripts/zookeeper/setup.sh': readScript('setup'),
+};
 
 function resolve(variables: Variables, files: Record<string, string> = {}, isMounted?: () => boolean) {
   const machine = createFakeMachine({ release: '3.9.7', variables, files });
@@ -47,65 +55,89 @@ it.each([
   },
 );
 
-it('KAFKA_JMX_OPTS opens no port and loads no agent, and says so', async () => {
-  const KAFKA_JMX_OPTS = `${JMX}.port=9999 ${JMX}.authenticate=false -javaagent:/a.jar=1234`;
-  const { settings, findings } = await resolve({ ...CONFLUENT, KAFKA_JMX_OPTS });
-  expect(settings).toMatchObject({ jmxPort: undefined, serverJvmFlags: [] });
-  expect(findings).toContainEqual(
-    expect.objectContaining({ code: 'ZK-DIALECT-005', subject: 'KAFKA_JMX_OPTS' }),
+it.each<[Variables, flags: string[]]>([
+  [{}, ['-Djava.rmi.server.hostname=127.0.0.1', `${JMX}.port=9010`, `${JMX}.ssl=false`, '-javaagent:/a.jar']],
+  [{ KAFKA_JMX_PORT: '9999', KAFKA_JMX_HOSTNAME: 'zk' }, ['-javaagent:/a.jar']],
+])('KAFKA_JMX_OPTS applies whole, except for what the variables %j override', async (variables, flags) => {
+  const KAFKA_JMX_OPTS = `-Djava.rmi.server.hostname=127.0.0.1 ${JMX}.port=9010 ${JMX}.ssl=false -javaagent:/a.jar`;
+  const { settings } = await resolve({ ...CONFLUENT, KAFKA_JMX_OPTS, ...variables });
+  expect(settings).toMatchObject({
+    serverJvmFlags: flags,
+    jmxSsl: false,
+    jmxHostname: variables['KAFKA_JMX_HOSTNAME'],
+  });
+});
+
+it.each<[string, Variables]>([
+  ["Confluent's variables", CONFLUENT],
+  ['a .properties file', { ZK_ZOO_CFG: '/etc/zk.properties' }],
+  ["a .properties file and another image's variable", { ZK_ZOO_CFG: '/etc/zk.properties', ...BITNAMI }],
+  ['zookeeper-server-start and any file', { ZK_ZOO_CFG: '/etc/zk.cfg', COMPONENT: 'zookeeper' }],
+])("with %s, Kafka's flags apply in the order of its script", async (_, variables) => {
+  const names = ['HEAP_', 'JVM_PERFORMANCE_', 'GC_LOG_', 'JMX_', 'LOG4J_', ''].map(
+    (kind) => `KAFKA_${kind}OPTS`,
   );
+  const flags = [...names, 'EXTRA_ARGS'].map((name) => [name, `-Dfrom=${name}`] as const);
+  const own = {
+    ...Object.fromEntries(flags.toReversed()),
+    KAFKA_OPTS: '-Dfrom=KAFKA_OPTS -Dzookeeper.4lw.commands.whitelist=stat',
+  };
+  const files = { '/etc/zk.properties': 'tickTime=2000', '/etc/zk.cfg': 'tickTime=2000' };
+  const { settings, validationInput } = await resolve({ ...own, ...variables }, files);
+  expect(settings.serverJvmFlags).toEqual(flags.map(([, flag]) => flag));
+  expect(getEffectiveValue(validationInput, '4lw.commands.whitelist')?.value).toContain('stat');
 });
 
-it.each<[string, Variables, Record<string, string>]>([
-  ["Confluent's template", CONFLUENT, { [TEMPLATE]: 'sessionRequireClientSASLAuth=true' }],
-  ["Bitnami's script", BITNAMI, { '/opt/bitnami/scripts/libzookeeper.sh': '#!/bin/bash' }],
-  ['java.env without zoo.cfg', OFFICIAL, { '/conf/java.env': `SERVER_JVMFLAGS="${SASL_FLAG}"` }],
-  ['java.env without any variable', {}, { '/conf/java.env': `JVMFLAGS=${SASL_FLAG}` }],
-  ['zookeeper-env.sh without zoo.cfg', BITNAMI, { [`${BITNAMI_DIR}/zookeeper-env.sh`]: 'JMXAUTH=true' }],
-  [
-    'a line of java.env that only a shell can run',
-    OFFICIAL,
-    { '/conf/zoo.cfg': 'tickTime=2000', '/conf/java.env': `if true; then JVMFLAGS=${SASL_FLAG}; fi` },
-  ],
-  ["Bitnami's zoo_sample.cfg", BITNAMI, { [`${BITNAMI_DIR}/zoo_sample.cfg`]: 'enforce.auth.enabled=true' }],
-  ["Bitnami's default zoo.cfg", BITNAMI, { [`${BITNAMI_DIR}.default/zoo.cfg`]: 'sslQuorum=true' }],
-  ['the official entrypoint', OFFICIAL, { '/docker-entrypoint.sh': 'echo secureClientPort=2281 >>$CONFIG' }],
-  ["Confluent's bash-config", CONFLUENT, { '/etc/confluent/docker/bash-config': `KAFKA_OPTS=${SASL_FLAG}` }],
-  ["Java's security file", OFFICIAL, { '/opt/java/openjdk/conf/security/java.security': 'a=b' }],
-  [
-    'a Security Manager in java.env',
-    OFFICIAL,
-    { '/conf/java.env': 'JVMFLAGS=-Djava.security.manager=default' },
-  ],
-  ['KAFKA_LOG4J_OPTS', { ...CONFLUENT, KAFKA_LOG4J_OPTS: SASL_FLAG }, {}],
-])('an access rule in %s prevents the start', async (_, variables, files) => {
-  expect(await listFindings(variables, files)).toContain('ZK-DIALECT-014');
-  expect((await resolve(variables, files)).config).toBeUndefined();
+it.each([
+  ['Server', 'false'],
+  ['Client', undefined],
+])('passwords in the section %s of a JAAS file set fips-mode to %s', async (section, value) => {
+  const files = {
+    '/jaas': `${section} { org.apache.zookeeper.server.auth.DigestLoginModule required user_a="b"; };`,
+  };
+  const { validationInput } = await resolve(
+    { ...CONFLUENT, KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' },
+    files,
+  );
+  expect(getEffectiveValue(validationInput, 'fips-mode')?.value).toBe(value);
 });
 
-it.each<[string, Variables, Record<string, string>]>([
-  [
-    'a heap size',
-    OFFICIAL,
-    { '/conf/zookeeper-env.sh': 'JVMFLAGS="-Xmx1g -Djava.security.egd=file:/dev/urandom"' },
-  ],
-  ['a logging configuration', BITNAMI, { [`${BITNAMI_DIR}/logback.xml`]: '<configuration/>' }],
-  ['a name that merely contains "ssl"', OFFICIAL, { '/conf/java.env': 'JVMFLAGS=-Dagent.classloader=a' }],
-  ['a rule in a comment', OFFICIAL, { '/conf/java.env': `# JVMFLAGS=${SASL_FLAG}` }],
-  [
-    'a rule for clients',
-    OFFICIAL,
-    { '/conf/java.env': 'CLIENT_JVMFLAGS=-Djava.security.auth.login.config=/c' },
-  ],
-  ['a rule that is off', OFFICIAL, { '/conf/java.env': `JVMFLAGS=${JMX}.authenticate=false` }],
-  [
-    'a rule that JVMFLAGS repeats',
-    { ...OFFICIAL, JVMFLAGS: SASL_FLAG },
-    { '/conf/java.env': `JVMFLAGS=${SASL_FLAG}` },
-  ],
-])('an unused file with %s causes only a warning', async (_, variables, files) => {
-  expect(await listFindings(variables, files)).toEqual(['ZK-DIALECT-011']);
-});
+it.each([`${BITNAMI_DIR}/zoo_sample.cfg`, `${BITNAMI_DIR}.default/zoo.cfg`])(
+  'a key in %s takes effect',
+  async (path) => {
+    const { settings } = await resolve(BITNAMI, { [path]: 'sessionRequireClientSASLAuth=true' });
+    expect(settings.extraConfig).toContainEqual(['sessionRequireClientSASLAuth', 'true']);
+  },
+);
+
+it.each(['/conf/java.env', `${BITNAMI_DIR}/java.env`, `${BITNAMI_DIR}.default/zookeeper-env.sh`])(
+  'the script %s is found without a zoo.cfg, and is not overwritten',
+  async (path) => {
+    const { skippedScripts, config } = await resolve(
+      BITNAMI,
+      { [path]: `JVMFLAGS=${SASL_FLAG}` },
+      () => true,
+    );
+    expect(skippedScripts).toEqual([path]);
+    expect(config?.plan.files.map((file) => file.path)).not.toContain(path);
+  },
+);
+
+it.each([
+  ['/opt/bitnami/scripts/libzookeeper.sh', 'ZK-DIALECT-014'],
+  ['/etc/confluent/docker/configure', 'ZK-DIALECT-014'],
+  ['/opt/java/openjdk/conf/security/java.security', 'ZK-DIALECT-014'],
+  ['/docker-entrypoint.sh', 'ZK-DIALECT-011'],
+  [`${BITNAMI_DIR}/logback.xml`, 'ZK-DIALECT-011'],
+])(
+  "%s causes %s if it is mounted or copied into our image, but not as an old image's original",
+  async (path, code) => {
+    const files = { [path]: 'text' };
+    expect(await listFindings(OFFICIAL, files, () => true)).toContain(code);
+    expect(await listFindings(OFFICIAL, { ...OWN_IMAGE, ...files }, () => false)).toEqual([code]);
+    expect(await listFindings(OFFICIAL, files, () => false)).toEqual([]);
+  },
+);
 
 it('files that are applied, generated or part of the image cause no finding', async () => {
   const applied = { '/conf/zoo.cfg': 'tickTime=2000', '/conf/java.env': `JVMFLAGS=${SASL_FLAG}` };
@@ -115,28 +147,21 @@ it('files that are applied, generated or part of the image cause no finding', as
     [`${BITNAMI_DIR}/logback.xml`]: '<a/>',
   };
   expect(await listFindings(BITNAMI, generated)).toEqual([]);
-  expect(
-    await listFindings(CONFLUENT, { [TEMPLATE]: 'a', '/conf/logback.xml': '<a/>' }, () => false),
-  ).toEqual([]);
-});
-
-it('a script that has run or has no rule, and the files of the Java in use, cause no finding', async () => {
-  const script = { '/docker-entrypoint.sh': `export JVMFLAGS=${SASL_FLAG}` };
-  expect(await listFindings({ ...OFFICIAL, JVMFLAGS: SASL_FLAG }, script)).toEqual([]);
-  expect(await listFindings(OFFICIAL, { '/docker-entrypoint.sh': '# sslQuorum=true\nexec "$@"' })).toEqual(
-    [],
-  );
+  expect(await listFindings(CONFLUENT, OWN_IMAGE, () => false)).toEqual([]);
   const security = { '/opt/java/openjdk/conf/security/java.security': 'a=b' };
   expect(await listFindings({ ...OFFICIAL, JAVA_HOME: '/opt/java/openjdk' }, security)).toEqual([]);
 });
 
 it.each([
-  ['sessionRequireClientSASLAuth=true', false],
-  ['maxCnxns=100', true],
-])('an invalid leftover is ignored only if it has no access rule: %s', async (entry, starts) => {
-  const { config } = await resolve({ ZK_REPLICAS: '1', ZOO_CFG_EXTRA: `${entry} a:b=c two words` });
-  expect(config !== undefined).toBe(starts);
-});
+  ['sessionRequireClientSASLAuth=true invalid', false],
+  ['invalid', true],
+])(
+  'an invalid leftover is ignored only if no other key is lost with it: %s',
+  async (ZOO_CFG_EXTRA, starts) => {
+    const { config } = await resolve({ ZK_REPLICAS: '1', ZOO_CFG_EXTRA });
+    expect(config !== undefined).toBe(starts);
+  },
+);
 
 it.each([
   [{ ZOO_CFG_EXTRA: 'sessionRequireClientSASLAuth=true' }, ['ZK-DIALECT-001']],

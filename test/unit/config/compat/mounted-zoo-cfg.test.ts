@@ -167,12 +167,6 @@ describe('mounted configuration files that cannot be used', () => {
         variables: path.includes('kafka') ? { ZOOKEEPER_SERVER_ID: '1' } : { ZOO_MY_ID: '1' },
       }),
   );
-
-  it('an unreadable java.env next to the mounted zoo.cfg prevents startup', () =>
-    expectRefusal('/conf/java.env', {
-      files: { '/conf/zoo.cfg': ENSEMBLE_CONFIG },
-      unreadable: { '/conf/java.env': DENIED },
-    }));
 });
 
 it('a byte order mark at the start of a mounted zoo.cfg does not hide the first key', async () => {
@@ -180,46 +174,25 @@ it('a byte order mark at the start of a mounted zoo.cfg does not hide the first 
   expect((await resolveFor({ files, variables: { ZOO_MY_ID: '0' } })).settings.tickTimeMs).toBe(3_000);
 });
 
-describe('files next to a mounted zoo.cfg', () => {
-  const resolveWithFiles = (files: Readonly<Record<string, string>>, variables = {}) =>
-    resolveFor({
-      files: { '/conf/zoo.cfg': ENSEMBLE_CONFIG, ...files },
-      variables: { ZOO_MY_ID: '0', ...variables },
-    });
+it('a logging configuration next to a mounted zoo.cfg causes a warning', async () => {
+  const files = { '/conf/zoo.cfg': ENSEMBLE_CONFIG, '/conf/logback.xml': '<configuration/>' };
+  const prepared = await resolveFor({ files, variables: { ZOO_MY_ID: '0' } });
+  expect(listFindings(prepared)).toContain('ZK-DIALECT-011 /conf/logback.xml');
+  expect(prepared.config).toBeDefined();
+});
 
-  it.each<[string, Readonly<Record<string, string>>, readonly string[], number]>([
-    ['JVMFLAGS=-Da=1', {}, ['-Da=1'], 2_048],
-    [
-      'export JVMFLAGS="-Xmx700m -Da=1 $JVMFLAGS"',
-      { JVMFLAGS: '-Db=2' },
-      ['-Xmx700m', '-Da=1', '-Db=2'],
-      700,
-    ],
-    ["ZK_SERVER_HEAP='900'", {}, ['-Xmx900m'], 900],
-    ['JVMFLAGS="-Da=1"; export JVMFLAGS\nJVMFLAGS="$JVMFLAGS \\\n -Db=2"', {}, ['-Da=1', '-Db=2'], 2_048],
-    ['SIZE=800m\nexport SERVER_JVMFLAGS=-Xmx${SIZE:-1g} # why', {}, ['-Xmx800m'], 800],
-  ])(
-    'a mounted java.env sets the JVM flags and the heap size as it would with zkEnv.sh (content: %j)',
-    async (text, variables, flags, heapMiB) => {
-      const { config } = await resolveWithFiles({ '/conf/java.env': text }, variables);
-      expect(config?.plan.java.args).toEqual(
-        expect.arrayContaining([...flags, `-Xmx${heapMiB === 2_048 ? '1G' : `${heapMiB}m`}`]),
-      );
-    },
+it.each([
+  ['secureClientPort=2181', {}, 2182],
+  ['secureClientPort=2181', { ZK_CLIENT_TLS: 'tls' }, 2182],
+  ['secureClientPort=2181', { ZK_CLIENT_PORT: '2191' }, 2191],
+  ['secureClientPort=2281', {}, 2181],
+])('with only %s and the variables %j, the loopback port is %i', async (line, variables, clientPort) => {
+  const prepared = await resolveFor({ files: { '/conf/zoo.cfg': line }, variables });
+  expect(prepared.settings.clientPort).toBe(clientPort);
+  expect(prepared.validationInput.entries).toContainEqual(
+    expect.objectContaining({ key: 'secureClientPort', value: line.split('=')[1] }),
   );
-
-  it.each([
-    ['/conf/java.env', 'if [ -n "$A" ]; then JVMFLAGS=-Xmx2g; fi'],
-    ['/conf/zookeeper-env.sh', 'export JAVA_HOME=/opt/other'],
-    ['/conf/logback.xml', '<configuration/>'],
-  ])(
-    'a mounted file causes a warning if zk-entrypoint does not apply its content (file: %s)',
-    async (path, text) => {
-      const prepared = await resolveWithFiles({ [path]: text });
-      expect(listFindings(prepared)).toContain(`ZK-DIALECT-011 ${path}`);
-      expect(prepared.config).toBeDefined();
-    },
-  );
+  expect(listFindings(prepared).join()).not.toMatch(/ZK-SETTING-012|ZK-DIALECT/);
 });
 
 describe('selecting an existing configuration file with ZK_ZOO_CFG', () => {

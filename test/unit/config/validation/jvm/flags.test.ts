@@ -143,7 +143,6 @@ describe('ZooKeeper properties that are set as JVM flags', () => {
 it.each<[path: string, text: string]>([
   ['/c/java.env', 'export JVMFLAGS="-Xmx2g $JVMFLAGS"\n'],
   ['/c/zoo.cfg', 'tickTime=2000\n'],
-  ['/conf/java.env', 'JVMFLAGS=-Xmx2g\n'],
 ])(
   'a user-provided zoo.cfg or java.env that zk-entrypoint would ignore causes a warning (file %s, content %j)',
   async (path, text) => {
