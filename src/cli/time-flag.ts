@@ -26,7 +26,10 @@ export function readTimeFlag(flag: string, text: string, { allowDate = false } =
 function isLocalZoneKnown(value: string | undefined): boolean {
   if (!value || /^:?\/etc\/localtime$|^(?!GMT[+-]?[1-9])[A-Z]{3,4}[+-]?1?\d$/.test(value)) return true;
   const timeZone = value.replace(/^:?(\/usr\/share\/zoneinfo\/)?/, '');
-  const matchesLocalTime = (date: Date) =>
-    tryOrUndefined(() => date.toLocaleString('en', { timeZone })) === date.toLocaleString('en');
+  const matchesLocalTime = (date: Date) => {
+    const wallClock = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+    const expected = wallClock.toLocaleString('en', { timeZone: 'UTC' });
+    return tryOrUndefined(() => date.toLocaleString('en', { timeZone })) === expected;
+  };
   return [new Date('2026-01-01'), new Date('2026-07-01')].every(matchesLocalTime);
 }

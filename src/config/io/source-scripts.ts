@@ -32,7 +32,7 @@ const MISSING_INPUT_PATTERN =
 export async function sourceScripts({ paths, variables, user }: ScriptRequest): Promise<ScriptResult> {
   const account = isRoot() ? findAccount(user) : {};
   if (account === undefined) return { problem: `the user "${user}" does not exist` };
-  const env: Variables = { ...variables, ZOOCFGDIR: dirname(paths[0] ?? ''), LC_ALL: 'C.UTF-8' };
+  const env: Variables = { ...variables, ZOOCFGDIR: dirname(paths[0] ?? ''), LC_ALL: 'C' };
   const result = await runBash(paths, { env, ...account });
   if ('problem' in result) return result;
   const assignments = result.stdout.split('\0').slice(0, -2);

@@ -82,7 +82,7 @@ export const manifestCodes = {
     severity: 'note',
     title: 'A value cannot be determined from the files',
     cause:
-      'A variable or mounted file comes from a source that is not in the checked files, such as a Secret or ConfigMap. The manifest is checked as if that variable or file were not set.',
+      'A variable or mounted file comes from a source that is not in the checked files, such as a Secret or ConfigMap, or it is a script, which this check never runs. The manifest is checked as if that variable or file were not set.',
     fix: 'Include the missing file in the check with an additional `--manifest` option, or check the running pod with `kubectl exec zk-0 -- zk-entrypoint check`.',
   },
   'ZK-MANIFEST-026': {

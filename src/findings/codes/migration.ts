@@ -32,16 +32,16 @@ export const migrationCodes = {
   },
   'ZK-DIALECT-010': {
     severity: 'error',
-    title: 'A mounted zoo.cfg cannot be used',
+    title: 'A mounted zoo.cfg or script cannot be used',
     cause:
-      'A mounted zoo.cfg is missing, empty or unreadable, or is in a directory where zk-entrypoint would overwrite it. The error also appears if zk-entrypoint cannot read a file that goes with zoo.cfg: the file that its `dynamicConfigFile` key names, or a java.env in the same directory. zk-entrypoint refuses to start because these files may be needed for the server list, without which each member would run standalone with its own data.',
-    fix: "Mount your zoo.cfg at /conf/zoo.cfg, where it is not overwritten, and make sure that the container's user can read the file that the message names. Alternatively, remove the mount and list the members in `ZK_ENSEMBLE`.",
+      'A mounted zoo.cfg is missing, empty or unreadable, or is in a directory where zk-entrypoint would overwrite it. The same goes for the file that its `dynamicConfigFile` key names. Without their server list, each member would run standalone with its own data. The error also appears if a java.env or zookeeper-env.sh exits, takes more than 30 s, or lacks a command or a file, because the server could then start without a flag that protects it.',
+    fix: "Mount your zoo.cfg at /conf/zoo.cfg, where it is not overwritten, and make sure that the container's user can read the file that the message names. Alternatively, remove the mount and list the members in `ZK_ENSEMBLE`. To see the errors of a script, run it with `bash` in the container. If a command in it is allowed to fail, add `2>/dev/null` to that command.",
   },
   'ZK-DIALECT-011': {
     severity: 'warning',
     title: 'A mounted configuration file is not used, or only in part',
     cause:
-      "ZooKeeper's own scripts would use a mounted file, of which zk-entrypoint ignores all or part. It reads only the JVM and JMX options from java.env and zookeeper-env.sh, and only beside a mounted zoo.cfg. It does not read logback.xml or log4j.properties, because it generates its own logging configuration.",
+      "The previous image used a file of which zk-entrypoint ignores all or part. It does not read logback.xml or log4j.properties, because it generates its own logging configuration, and it overwrites the files in `ZK_CONF_DIR`. A replacement for the image's start script runs only if the container's command names it. In java.env and zookeeper-env.sh, the variables that name the old image's files, such as `JAVA_HOME`, and the `ZK_*` settings have no effect.",
     fix: 'Move the options that you need from the file to environment variables of the pod (`JVMFLAGS`, `ZK_HEAP_SIZE`, `ZK_LOG_LEVEL`, `ZK_EXTRA_CONFIG`), and remove the file. To keep a logging configuration, see docs/monitoring.md#logs.',
   },
   'ZK-DIALECT-012': {
@@ -62,7 +62,7 @@ export const migrationCodes = {
     severity: 'error',
     title: 'An access rule of the previous image would be lost',
     cause:
-      "The previous image applied a file or a variable that zk-entrypoint does not use, and that can restrict access. It is a mounted replacement for one of that image's templates, scripts or Java security files, or it has settings for authentication or TLS.",
-    fix: 'Move `zoo.cfg` lines to `ZK_EXTRA_CONFIG`, and JVM flags to `JVMFLAGS`. Then remove the mount or the variable.',
+      "The previous image applied a file that zk-entrypoint cannot apply, and that can restrict access. It replaces one of that image's configuration scripts or Java security files, or it is a template of Confluent's image that does more than set keys from text, variables and simple conditions.",
+    fix: 'Move `zoo.cfg` lines to `ZK_EXTRA_CONFIG`, and JVM flags to `JVMFLAGS`. Then remove the file.',
   },
 } satisfies CodeDefinitions;

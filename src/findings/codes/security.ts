@@ -127,7 +127,7 @@ export const securityCodes = {
     severity: 'error',
     title: 'A key store or trust store cannot be used',
     cause:
-      'A key store or trust store that TLS needs is not configured, is missing, or cannot be used. For example, it has an unknown type, does not open with the password, or lacks a key or certificate. ZooKeeper might still start, but every TLS handshake would fail.',
+      'A key store or trust store that TLS needs is not configured, is missing, or cannot be used. For example, it has an unknown type, does not open with the password, or lacks a key or a certificate that is marked as trusted. ZooKeeper might still start, but every TLS handshake would fail.',
     fix: 'Mount the store and correct its `location`, `type` and `password` keys, such as `ssl.keyStore.location`, in `ZK_EXTRA_CONFIG`. Alternatively, mount PEM files and set `ZK_TLS_DIR`.',
   },
   'ZK-TLS-003': {

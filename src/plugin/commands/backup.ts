@@ -58,31 +58,31 @@ async function downloadFromQuorum(session: Session, ensemble: Ensemble, flags: B
 
 const STATUS_TIMEOUT_MS = 20_000;
 const StatusOutputSchema = v.object({
-  members: v.array(v.object({ name: v.string(), serves: v.boolean(), hasAnswered: v.boolean() })),
-  quorum: v.object({ exists: v.literal(true) }),
+  members: v.array(v.object({ serves: v.boolean() })),
+  quorum: v.object({ exists: v.boolean() }),
 });
 
-/** Returns a pod that serves in a quorum, and gets no answer from the given pod. */
+/** If the given pod reaches no serving member, returns another pod that sees a quorum. */
 async function findQuorumWithout(
   session: Session,
   ensemble: Ensemble,
   pod: string,
 ): Promise<string | undefined> {
-  const askPod = async (other: string) => {
+  const queryStatus = async (name: string) => {
     const command = ['zk-entrypoint', 'status', '--output=json'];
     const result = await session.cluster
-      .exec(other, command, { timeoutMs: STATUS_TIMEOUT_MS })
+      .exec(name, command, { timeoutMs: STATUS_TIMEOUT_MS })
       .catch(ignoreFailure);
     const status = parseJson(result?.stdout ?? '');
-    const members = v.is(StatusOutputSchema, status) ? status.members : [];
-    const findMember = (podName: string) =>
-      members.find(({ name }) => name.toLowerCase().split('.')[0] === podName);
-    return findMember(other)?.serves && findMember(pod)?.hasAnswered === false ? other : undefined;
+    return v.is(StatusOutputSchema, status) ? status : undefined;
   };
   const others = listRunningPods(session, ensemble)
     .map(getName)
-    .filter((other) => other !== pod);
-  return (await awaitAll(others.map(askPod))).find(Boolean);
+    .filter((name) => name !== pod);
+  if (others.length === 0) return undefined;
+  const [own, ...statuses] = await awaitAll([pod, ...others].map(queryStatus));
+  if (own?.members.some(({ serves }) => serves)) return undefined;
+  return others.find((_, index) => statuses[index]?.quorum.exists);
 }
 
 async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {

@@ -503,21 +503,20 @@ describe('backup', () => {
   });
 
   it.each([
-    ['backup', { exists: true, hasAnswered: false }, 'zk-1'],
-    ['backup zk-0', { exists: true, hasAnswered: false }, undefined],
-    ['backup zk-0', { exists: true, hasAnswered: true }, 'zk-0'],
-    ['backup zk-0', { exists: false, hasAnswered: false }, 'zk-0'],
+    ['backup', { exists: true, reachesOthers: false }, 'zk-1'],
+    ['backup zk-0', { exists: true, reachesOthers: false }, undefined],
+    ['backup zk-0', { exists: true, reachesOthers: true }, 'zk-0'],
+    ['backup zk-0', { exists: false, reachesOthers: false }, 'zk-0'],
   ])(
     'if zk-0 does not serve, %s with the status %j writes the archive of %s',
-    async (line, { exists, hasAnswered }, source) => {
+    async (line, { exists, reachesOthers }, source) => {
       const cluster = new MemoryCluster();
       const archiveOf = (pod: string) => createArchive(pod, pod !== 'zk-0');
-      const members = [
-        { name: 'zk-0', serves: false, hasAnswered },
-        { name: 'zk-1', serves: exists, hasAnswered: true },
-      ];
-      cluster.answer = (pod, command) =>
-        print(command.includes('status') ? JSON.stringify({ quorum: { exists }, members }) : archiveOf(pod));
+      const statusOf = (pod: string) => {
+        const serves = exists && (reachesOthers || pod !== 'zk-0');
+        return JSON.stringify({ quorum: { exists: serves }, members: [{ serves: false }, { serves }] });
+      };
+      cluster.answer = (pod, command) => print(command.includes('status') ? statusOf(pod) : archiveOf(pod));
       expect(await cluster.run(line)).toMatchObject(
         source
           ? { exitCode: 0, written: archiveOf(source) }

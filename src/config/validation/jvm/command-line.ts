@@ -70,7 +70,7 @@ export function readArgumentFile(
   const file = path === undefined ? undefined : (podFiles?.readText ?? readText)?.(path);
   if (!file?.ok) return undefined;
   // In an @file, a comment starts at any # outside quotes, and takes the word that it interrupts with it (args.c).
-  const commentPattern = prefix === '@' ? /("[^"\n]*"|'[^'\n]*')|[^\s"'#]*#.*/g : /()^\s*#.*/gm;
+  const commentPattern = prefix === '@' ? /("[^"\n]*"|'[^'\n]*')|(?<![^\s"'])[^\s"'#]*#.*/g : /()^\s*#.*/gm;
   return { prefix, text: file.text.replaceAll(commentPattern, '$1') };
 }
 
