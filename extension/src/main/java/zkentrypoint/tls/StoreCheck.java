@@ -23,7 +23,8 @@ public final class StoreCheck {
             try {
                 load(fields[i], fields[i + 1], fields[i + 2], fields[i + 3]);
             } catch (IOException | GeneralSecurityException | X509Exception | IllegalArgumentException error) {
-                Throwable reason = error instanceof X509Exception && error.getCause() != null ? error.getCause() : error;
+                Throwable reason =
+                        error instanceof X509Exception && error.getCause() != null ? error.getCause() : error;
                 System.err.println("unusable " + fields[i] + " " + reason.getMessage());
             }
         }
