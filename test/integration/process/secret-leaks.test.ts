@@ -227,7 +227,8 @@ describe('searching for leaks of secret settings', () => {
     const all = Object.fromEntries(
       OTHER_IMAGE_SECRET_VARIABLES.map((name) => [name, buildOtherImageSecret(name)]),
     );
-    const container = startContainer({}, all);
+    // Variables of several images are accepted as leftovers if zk-entrypoint's own decide who is admitted.
+    const container = startContainer({}, { ...all, ZK_CLIENT_USERS: 'alice:Zx81kq0Lm3Vb7Tn5' });
     const jvm = await container.waitForJvm();
     expect(findCanaries(readProcessFile(jvm, 'environ'))).toEqual([]);
     expect(readProcessFile(jvm, 'environ')).toContain('ZK_CONF_DIR');
