@@ -70,7 +70,9 @@ describe('random environment variables of other ZooKeeper images', () => {
       );
       const codes = findings.map(({ code }) => code);
       const isRefused = codes.includes('ZK-DIALECT-001');
-      const mayRestrictAccess = foreignVariables.some(([name]) => /AUTH|TLS|SSL|SECURE|^ZOO_CFG_/i.test(name));
+      const mayRestrictAccess = foreignVariables.some(([name]) =>
+        /AUTH|TLS|SSL|SECURE|^ZOO_CFG_/i.test(name),
+      );
       if (!isMixed || !hasNativeServerList) assertInvariant(isRefused === isMixed, codes);
       else assertInvariant(isRefused ? mayRestrictAccess : codes.includes('ZK-DIALECT-002'), codes);
       const settings = readSettings({ variables, files, foreign: mapValuesToSettings(values) });
