@@ -23,12 +23,11 @@ const AUTH_SUCCESS = 1;
 
 const encodeInts = (...values: number[]) => Buffer.from(Int32Array.from(values).buffer).swap32();
 
-/** Checks whether a leader answers the first packet of an observer. */
-export async function isMemberAdmitted({
-  host,
-  port,
-  credentials: { tls, user } = {},
-}: SessionOptions): Promise<boolean> {
+/** Checks whether a leader answers the first packet of an observer. `duringLogin` runs before the last step of a login. */
+export async function isMemberAdmitted(
+  { host, port, credentials: { tls, user } = {} }: SessionOptions,
+  duringLogin?: () => Promise<void>,
+): Promise<boolean> {
   const socket = tls ? connectTls({ host, port, ...tls }) : connect({ host, port });
   const chunks = socket[Symbol.asyncIterator]();
   const exchange = async (...parts: Buffer[]): Promise<Buffer | undefined> => {
@@ -39,6 +38,7 @@ export async function isMemberAdmitted({
   try {
     if (user !== undefined) {
       const [, nonce] = /nonce="([^"]+)"/.exec(String(await sendToken(''))) ?? [];
+      await duringLogin?.();
       const reply = nonce === undefined ? undefined : await sendToken(answerChallenge(user, nonce));
       if (reply?.readInt32BE(AUTH_MAGIC.length) !== AUTH_SUCCESS) return false;
     }

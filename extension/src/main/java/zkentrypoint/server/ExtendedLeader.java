@@ -1,20 +1,24 @@
 package zkentrypoint.server;
 
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.apache.zookeeper.server.quorum.StateSummary;
+import org.apache.zookeeper.server.quorum.auth.QuorumAuthServer;
 import org.apache.zookeeper.txn.CreateSessionTxn;
 import zkentrypoint.failover.DeadNodeWatch;
 import zkentrypoint.failover.Link;
 import zkentrypoint.failover.Ping;
-import zkentrypoint.failover.StepDown;
 import zkentrypoint.failover.WaitingRequests;
 import zkentrypoint.failover.WaitingRequests.Sender;
 import zkentrypoint.heap.TransactionLimit;
+import zkentrypoint.support.ZooKeeperInternals;
 
 /**
  * A leader that tells its Lease about its learners, and resumes their sessions only with that lease.
@@ -26,13 +30,38 @@ import zkentrypoint.heap.TransactionLimit;
 final class ExtendedLeader extends Leader {
     final ExtendedLeaderServer server;
     private final ProposalPacer pacer;
-    private final StepDown stepDown;
+    private final ExtendedPeer peer;
 
     ExtendedLeader(ExtendedPeer peer, ExtendedLeaderServer server) throws IOException {
         super(peer, server);
         this.server = server;
-        stepDown = peer.stepDown;
+        this.peer = peer;
         pacer = new ProposalPacer(this, peer);
+    }
+
+    /**
+     * The constructor of a LearnerHandler would do the login in the only thread that accepts connections, where a silent
+     * one blocks all others. {@link #addLearnerHandler} does it instead.
+     */
+    @Override
+    public QuorumAuthServer getQuorumAuthServer() {
+        return null;
+    }
+
+    /** The first step of a LearnerHandler in its own thread. After an exception, it disconnects without reading. */
+    @Override
+    public void addLearnerHandler(LearnerHandler handler) {
+        Socket socket = handler.getSocket();
+        try {
+            super.getQuorumAuthServer()
+                    .authenticate(socket, new DataInputStream(ZooKeeperInternals.getStream(handler)));
+        } catch (IOException error) {
+            throw new UncheckedIOException(
+                    "Failed to authenticate the learner " + socket.getRemoteSocketAddress(), error);
+        }
+        super.addLearnerHandler(handler);
+        // Leader.shutdown disconnects only the learners that have been added.
+        if (!peer.isLeading(this)) throw new IllegalStateException("The leadership has ended during the login");
     }
 
     @Override
@@ -54,7 +83,7 @@ final class ExtendedLeader extends Leader {
         // The leader's own thread calls this method too.
         if (!(Thread.currentThread() instanceof LearnerHandler handler)) return;
         server.lease.addLearner(id, handler);
-        stepDown.checkLearnerAhead(learner.getLastZxid(), server::isOutstanding);
+        peer.stepDown.checkLearnerAhead(learner.getLastZxid(), server::isOutstanding);
         server.database.logSync.prepare(learner.getLastZxid());
     }
 

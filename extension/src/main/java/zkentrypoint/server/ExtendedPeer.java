@@ -59,6 +59,10 @@ final class ExtendedPeer extends Member {
         }
     }
 
+    synchronized boolean isLeading(Leader candidate) {
+        return leader == candidate && getPeerState() == ServerState.LEADING;
+    }
+
     @Override
     public void setZabState(ZabState state) {
         if (state == ZabState.BROADCAST) {

@@ -1,5 +1,6 @@
 package zkentrypoint.support;
 
+import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +38,8 @@ public final class ZooKeeperInternals {
     private static final String HANDLER_INPUT = "ia";
 
     private static final String HANDLER_OUTPUT = "oa";
+    /** The stream below the first of them, which a login between members also reads. */
+    private static final String HANDLER_STREAM = "bufferedInput";
     /** The size of the packets that the leader has yet to send to one learner. */
     private static final String HANDLER_QUEUE_SIZE = "queuedPacketsSize";
     /** The caches of serialized replies, in ZooKeeperServer. */
@@ -60,6 +63,7 @@ public final class ZooKeeperInternals {
         Learner.class.getDeclaredField(LEARNER_INPUT);
         LearnerHandler.class.getDeclaredField(HANDLER_INPUT);
         LearnerHandler.class.getDeclaredField(HANDLER_OUTPUT);
+        LearnerHandler.class.getDeclaredField(HANDLER_STREAM);
         LearnerHandler.class.getDeclaredField(HANDLER_QUEUE_SIZE);
         ZooKeeperServer.class.getDeclaredField(DATA_CACHE);
         ZooKeeperServer.class.getDeclaredField(CHILDREN_CACHE);
@@ -88,6 +92,10 @@ public final class ZooKeeperInternals {
         ((Map<?, ?>) readChecked(DataTree.class, EPHEMERALS, tree)).clear();
         ((Collection<?>) readChecked(DataTree.class, CONTAINERS, tree)).clear();
         ((Collection<?>) readChecked(DataTree.class, TTLS, tree)).clear();
+    }
+
+    public static InputStream getStream(LearnerHandler handler) {
+        return (InputStream) readChecked(LearnerHandler.class, HANDLER_STREAM, handler);
     }
 
     /** Returns ZooKeeper's own counter, which goes on changing. */
