@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { SaslUser } from '../../src/zookeeper/client-types.ts';
+import type { ClientAddress, SaslUser } from '../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import type { SessionOptions } from '../../src/zookeeper/io/session.ts';
 
@@ -48,6 +48,18 @@ export async function isMemberAdmitted(
   } finally {
     socket.destroy();
   }
+}
+
+/** A ConnectRequest for a new session. */
+export const SESSION_REQUEST = encodeInts(44, 0, 0, 0, 10_000, 0, 0, 16, 0, 0, 0, 0);
+
+/** Sends a first message from another address than the member's own, and checks whether it gets any answer. */
+export async function answersOtherHost({ host, port }: ClientAddress, message: Buffer | string) {
+  const socket = connect({ host, port, localAddress: '127.0.0.99' }).on('error', () => {});
+  socket.write(message);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  socket.once('data', () => resolve(true)).once('close', () => resolve(false));
+  return promise.finally(() => socket.destroy());
 }
 
 /** Computes a DIGEST-MD5 response (RFC 2831). */

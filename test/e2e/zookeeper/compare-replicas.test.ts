@@ -7,6 +7,7 @@ import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import { answersOtherHost, SESSION_REQUEST } from '../../support/access-attempts.ts';
 import { createLocalEnsemble, type LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
 import type { Launcher } from '../../support/local-ensemble/launch.ts';
@@ -39,6 +40,7 @@ import {
 const hasDigests = hasFeature(getTestZooKeeperVersion(), 'digestsInFiles');
 const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
 const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
+const NETTY = { ZK_EXTRA_CONFIG: 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory' };
 
 type Transaction = (session: ClientConnection, index: number) => Promise<unknown>;
 
@@ -174,16 +176,22 @@ describe('the comparison of the replicas', () => {
         return result.kind === 'done' ? result.value : result.reason;
       };
       await expect.poll(readFromOdd).toBe('lost');
-      // Its supervisor can still use it.
-      await runMemberCommand(odd, 'scale', '3');
-      await restartMemberAndWait(odd);
-      expect([await readFromOdd(), await read(others[0], '/n1')]).toEqual(['lost', 'right']);
+      for (const isNetty of [false, true]) {
+        if (isNetty) await restartMemberAndWait(odd, { env: NETTY });
+        expect([await readFromOdd(), await read(others[0], '/n1')]).toEqual(['lost', 'right']);
+        // A client on another host gets no session, so it tries the next member before it sends a request.
+        expect(await answersOtherHost(odd, SESSION_REQUEST)).toBe(false);
+        expect(await answersOtherHost(odd, 'srvr')).toBe(true);
+        // Its supervisor can still use it.
+        await runMemberCommand(odd, 'scale', '3');
+      }
 
       // With the second member marked too and the third down, clients have nowhere else to go.
       await stop(...others);
       cpSync(join(odd.directory, 'data', DATA_MARK_FILE), join(others[0].directory, 'data', DATA_MARK_FILE));
       others[0].start();
       await expect.poll(readFromOdd).toBe('wrong');
+      expect(await answersOtherHost(odd, SESSION_REQUEST)).toBe(true);
     },
   );
 

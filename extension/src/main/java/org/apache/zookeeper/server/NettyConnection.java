@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import zkentrypoint.flow.Flow;
 import zkentrypoint.flow.NettyReplies;
 import zkentrypoint.flow.Transport;
+import zkentrypoint.flow.WrongData;
 import zkentrypoint.setup.ServerSetup;
 
 /**
@@ -29,7 +30,7 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
     private final ByteBuffer firstLength = ByteBuffer.allocate(Integer.BYTES);
     /** What is left of the first message. A four-letter command reads as a length that is never reached. */
     private long firstBytes;
-    /** These are set before the flow exists, and that is null if ZooKeeper has turned the connection away. */
+    /** These are set before the flow exists, and that is null if the connection was turned away. */
     private ChannelHandlerContext context;
 
     private volatile NettyServerCnxn connection;
@@ -55,11 +56,28 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
         ByteBuf bytes = (ByteBuf) message;
         try {
             if (flow == null) return;
+            if (asksForSession(bytes) && refusesSession()) {
+                flow.close();
+                connection.close(ServerCnxn.DisconnectReason.CONNECTION_CLOSE_FORCED);
+                flow = null;
+                return;
+            }
             passFirstMessage(bytes);
             if (bytes.isReadable()) closeOnError(() -> flow.receive(bytes.nioBuffer()));
         } finally {
             bytes.release();
         }
+    }
+
+    /** No four-letter command begins with a zero. */
+    private boolean asksForSession(ByteBuf bytes) {
+        return firstLength.position() == 0 && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == 0;
+    }
+
+    private boolean refusesSession() {
+        InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+        InetSocketAddress server = (InetSocketAddress) context.channel().localAddress();
+        return WrongData.refusesSession(client.getAddress(), server.getAddress(), connection);
     }
 
     private void passFirstMessage(ByteBuf bytes) {

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import zkentrypoint.flow.Flow;
 import zkentrypoint.flow.NioReplies;
 import zkentrypoint.flow.Transport;
+import zkentrypoint.flow.WrongData;
 
 /**
  * An NIO connection with a {@link Flow}. ZooKeeper reads its first message, and this class all later ones. It is in
@@ -100,6 +101,12 @@ final class NioConnection extends NIOServerCnxn implements Transport {
         if (!isZKServerRunning() && asksForSession()) {
             // ZooKeeper would log a stack trace for each client, which takes CPU time away from the election.
             close(DisconnectReason.SERVER_SHUTDOWN);
+            return;
+        }
+        if (WrongData.refusesSession(
+                        socket.socket().getInetAddress(), socket.socket().getLocalAddress(), this)
+                && asksForSession()) {
+            abort();
             return;
         }
         isGreeting = true;
