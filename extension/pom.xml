@@ -11,6 +11,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <zookeeper.version>3.9.7</zookeeper.version>
+    <null.checked>zkentrypoint.(server|top|setup|failover|database|flow|heap|support)</null.checked>
   </properties>
 
   <dependencies>
@@ -44,6 +45,25 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>This build requires Maven version 3.10 or later.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <version>3.5.0</version>
       </plugin>
@@ -60,10 +80,17 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
-          <!-- The tests of the heap's shares and of array sizes assume these. -->
-          <argLine>-Xmx256m -XX:+UseG1GC</argLine>
+          <!-- The tests of array sizes assume this heap. -->
+          <argLine>-Xmx256m -XX:+UseG1GC -XX:TieredStopAtLevel=1</argLine>
+          <systemPropertyVariables>
+            <zookeeper.forceSync>no</zookeeper.forceSync>
+            <zookeeper.preAllocSize>8</zookeeper.preAllocSize>
+            <!-- This only catches hangs. -->
+            <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
+          </systemPropertyVariables>
           <failIfNoTests>true</failIfNoTests>
         </configuration>
       </plugin>
@@ -71,7 +98,7 @@
         <!-- `mvn spotless:apply` formats the sources. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -82,4 +109,65 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Error Prone checks the locks and the null rules. It needs the flags in .mvn/jvm.config. -->
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!skipAnalysis</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- The checks at startup call reflection only to see whether it throws. -->
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:ReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=${null.checked}</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>2.54.0</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>0.14.4</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For another zookeeper.version. From 3.10 on, ZooKeeper does not bring Netty along. -->
+      <id>netty</id>
+      <activation>
+        <property>
+          <name>netty.version</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-handler</artifactId>
+          <version>${netty.version}</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

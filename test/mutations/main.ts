@@ -24,7 +24,7 @@ process.on('exit', () => rmSync(repositoryCopyDir, { recursive: true, force: tru
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 const SYMLINKED_DIRS = ['node_modules', '.cache'];
-const UNCOPIED_DIRS = [...SYMLINKED_DIRS, '.git', 'coverage'];
+const UNCOPIED_DIRS = [...SYMLINKED_DIRS, '.git', 'coverage', 'target'];
 cpSync(repositoryDir, repositoryCopyDir, {
   recursive: true,
   filter: (path) => !UNCOPIED_DIRS.includes(basename(path)),
@@ -53,6 +53,27 @@ function collectFailures(
   } catch (error) {
     return [`the patch does not apply: ${error}`];
   }
+  const javaTests = tests.filter((test) => test.endsWith('.java'));
+  const otherTests = tests.filter((test) => !javaTests.includes(test));
+  return [
+    ...(javaTests.length > 0 ? runJUnit(javaTests) : []),
+    ...(otherTests.length > 0 ? runVitest(otherTests, title) : []),
+  ];
+}
+
+/** The analysis is off, because it would reject some of the bugs before a test sees them. */
+function runJUnit(tests: readonly string[]): string[] {
+  const classes = tests.map((test) => basename(test, '.java')).join();
+  const flags = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repositoryDir}/.cache/maven`];
+  const { status, stdout, error } = spawnSync('mvn', [...flags, '-DskipAnalysis', `-Dtest=${classes}`, 'test'], {
+    cwd: join(repositoryCopyDir, 'extension'),
+    encoding: 'utf8',
+  });
+  if (status === 0) return [];
+  return [/Tests run: \d+, Failures: [1-9]/.test(stdout) ? `AssertionError: ${stdout}` : (error?.message ?? stdout)];
+}
+
+function runVitest(tests: readonly string[], title: string | undefined): string[] {
   const build = () => tryRunInCopy('tsup', '--silent') && tryRunInCopy('scripts/build-extension', zkHome);
   if (tests.some((test) => NEEDS_BUILD_PATTERN.test(test)) && !build()) return ['the build failed'];
   process.env['ZK_ENTRYPOINT_TEST_LONG'] = tests.some((test) => test.includes('/long/')) ? '1' : '';

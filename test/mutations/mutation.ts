@@ -26,7 +26,7 @@ export function listMutationNames(): string[] {
 
 /**
  * Reads the mutation in `NAME.patch`. The file has a one-line description, a "Caught by:" line that lists the
- * test files, optionally a "Title:" line, and a `git diff -U0` diff of one source file.
+ * test files of vitest or JUnit, optionally a "Title:" line, and a `git diff -U0` diff of one source file.
  */
 export function readMutation(name: string): Mutation {
   const patch = readFileSync(new URL(`${name}.patch`, PATCH_DIR), 'utf8');

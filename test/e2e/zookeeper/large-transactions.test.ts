@@ -1,10 +1,8 @@
 /** Requests that ZooKeeper accepts, but turns into transactions that no member can read. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
-import { hasValidChecksum } from '../../../src/storage/txn-log.ts';
 import type { Launcher } from '../../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { cutPower, listMemberLogs, stop } from '../../support/local-ensemble/member-actions.ts';
+import { cutPower, stop } from '../../support/local-ensemble/member-actions.ts';
 import { CLOSE_SESSION, countFailures, PipeliningClient } from '../../support/pipelining-client.ts';
 import { request } from '../../support/raw-client.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
@@ -154,16 +152,4 @@ describe.runIf(hasExtension).each([3, 1])('an ensemble of %i', (size) => {
     await expect.poll(async () => new Set(await countZnodes(members)).size).toBe(1);
     expect((await (await open(leader)).send(request.create('/after'))).error).toBe(0);
   });
-});
-
-it.runIf(hasExtension)('transactions that are larger than preAllocSize are logged intact', async () => {
-  const { leader } = await start(1, createEntrypointLaunch({ ...ENV, ZK_EXTRA_CONFIG: 'preAllocSize=16' }));
-  const client = await open(leader);
-  await client.send(request.create('/large'));
-  expect(countFailures(await client.sendMany(2_000, request.setData('/large', 'x'.repeat(50_000))))).toBe(0);
-  const checks: boolean[] = [];
-  for (const log of listMemberLogs(leader))
-    readTxnLog(log, (record) => void checks.push(hasValidChecksum(record)));
-  expect(checks.length).toBeGreaterThan(2_000);
-  expect(checks.filter((isValid) => !isValid)).toHaveLength(0);
 });

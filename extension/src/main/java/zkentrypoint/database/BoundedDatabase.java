@@ -13,6 +13,7 @@ import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.apache.zookeeper.version.Info;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.SizedTransaction;
 import zkentrypoint.heap.TransactionLimit;
 
@@ -28,7 +29,7 @@ public class BoundedDatabase extends ZKDatabase {
     /** Earlier versions also keep each transaction in its serialized form. */
     private static final int COPIES = IS_BEFORE_3_9_4 ? 2 : 1;
 
-    final HeapBudget budget = new HeapBudget();
+    final HeapBudget budget;
     /** One entry for each proposal in the commit log, because a proposal has different accessors in each version. */
     private final Queue<SizedTransaction> entries = new ArrayDeque<>();
 
@@ -37,10 +38,9 @@ public class BoundedDatabase extends ZKDatabase {
     private volatile long flushedZxid;
     private volatile long unflushedBytes;
 
-    @SuppressWarnings("this-escape") // DataSize reads only the fields of the superclass.
-    public BoundedDatabase(FileTxnSnapLog files) {
+    public BoundedDatabase(FileTxnSnapLog files, DatabaseSettings settings, Heap heap) {
         super(files);
-        DataSize.track(this);
+        budget = new HeapBudget(heap.history, settings.limits().commitLogBytes());
     }
 
     /** A standalone server has no leader to shorten the end of a session. */

@@ -13,7 +13,7 @@ import org.apache.zookeeper.server.watch.WatchesSummary;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.flow.FlowMonitor;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.ObjectMeter;
 import zkentrypoint.support.Daemons;
 import zkentrypoint.support.ZooKeeperInternals;
@@ -24,7 +24,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  *
  * <p>Threads: any may read the estimate. A thread of its own updates the parts that are too slow for each request.
  */
-final class DataSize {
+public final class DataSize {
     /** What a server without data takes. */
     private static final long SERVER_BYTES = 8 << 20;
     /** The objects around each of these. */
@@ -47,9 +47,9 @@ final class DataSize {
         this.database = database;
     }
 
-    static void track(ZKDatabase database) {
+    public static void track(ZKDatabase database, Heap heap) {
         DataSize size = new DataSize(database);
-        HeapShare.trackData(
+        heap.trackData(
                 () -> SERVER_BYTES + estimateZnodes(database.getDataTree()) + size.hiddenBytes + size.clientBytes);
         Daemons.start("DataSize", () -> {
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));

@@ -9,6 +9,7 @@ import org.apache.zookeeper.server.quorum.CommitProcessor;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.support.Nullable;
 
 /**
  * Applies what is logged but not committed, before an election. ZooKeeper reads the whole newest log file to find that
@@ -26,7 +27,7 @@ final class FastForward {
     private final QuorumPeer peer;
     private final Runnable beforeWait;
     /** The CommitProcessor sets it, and the QuorumPeer clears it before an election. */
-    private volatile Thread commitThread;
+    private volatile @Nullable Thread commitThread;
 
     FastForward(TrackedDatabase database, FileTxnSnapLog files, QuorumPeer peer, Runnable beforeWait) {
         this.database = database;

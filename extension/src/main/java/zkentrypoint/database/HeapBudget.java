@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.ObjectMeter;
+import zkentrypoint.support.GuardedBy;
 
 /**
  * The heap that the commit log and all syncs from the transaction log may use together.
@@ -16,15 +17,21 @@ import zkentrypoint.heap.ObjectMeter;
  * The monitor of the budget guards its fields and those of its claims, except for the volatile ones.
  */
 final class HeapBudget {
-    /** Tests set a limit. */
-    private static final long MAX_COMMIT_LOG_BYTES = Long.getLong("zkentrypoint.commitLogBytes", Long.MAX_VALUE);
+    private final Heap.Share share;
+    private final long maxCommitLogBytes;
 
+    @GuardedBy("this")
     private final List<Claim> claims = new ArrayList<>();
+
+    @GuardedBy("this")
     private long commitLogBytes;
+
     private volatile long usedBytes;
 
-    HeapBudget() {
-        HeapShare.HISTORY.track(() -> usedBytes);
+    HeapBudget(Heap.Share share, long maxCommitLogBytes) {
+        this.share = share;
+        this.maxCommitLogBytes = maxCommitLogBytes;
+        share.track(() -> usedBytes);
     }
 
     /** Estimates the heap that a transaction retains, with the request or the packets that refer to it. */
@@ -38,6 +45,7 @@ final class HeapBudget {
         return meter.bytes;
     }
 
+    @GuardedBy("this")
     private long updateUsedBytes() {
         long bytes = commitLogBytes;
         claims.removeIf(Claim::hasEnded);
@@ -51,8 +59,8 @@ final class HeapBudget {
     /** Records the size of the commit log, and returns false if it must shrink. It leaves most of the share to syncs. */
     synchronized boolean resizeCommitLog(long bytes) {
         commitLogBytes = bytes;
-        long limitBytes = HeapShare.HISTORY.getLimitBytes();
-        return updateUsedBytes() <= limitBytes && bytes <= Math.min(MAX_COMMIT_LOG_BYTES, limitBytes / 4);
+        long limitBytes = share.getLimitBytes();
+        return updateUsedBytes() <= limitBytes && bytes <= Math.min(maxCommitLogBytes, limitBytes / 4);
     }
 
     /** Opens the claim of the sync that runs in the current thread, for transactions of at most {@code maxBytes}. */
@@ -65,7 +73,10 @@ final class HeapBudget {
     /** The part of the budget that one sync uses. It ends by itself, so that no error in the sync can leak it. */
     final class Claim {
         private final Thread owner = Thread.currentThread();
+
+        @GuardedBy("HeapBudget.this")
         private long remainingBytes;
+
         private long bytes;
         private volatile boolean isQueued;
 
@@ -81,7 +92,7 @@ final class HeapBudget {
                 // After the log, the learner gets a copy of the commit log.
                 if (bytes == 0) bytes = commitLogBytes;
                 bytes += txnBytes;
-                if (remainingBytes >= 0 && updateUsedBytes() <= HeapShare.HISTORY.getLimitBytes()) return true;
+                if (remainingBytes >= 0 && updateUsedBytes() <= share.getLimitBytes()) return true;
                 claims.remove(this);
                 updateUsedBytes();
                 return false;

@@ -18,10 +18,6 @@ import zkentrypoint.support.Daemons;
  */
 public final class LeaderSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSnapshot.class);
-    /** With less data, writing the snapshot is quicker than checking the log. Tests set this to 0. */
-    private static final long SMALL_DATA_BYTES = Long.getLong("zkentrypoint.smallDataBytes", 1 << 20);
-    /** A new leader reads a shorter log before it serves, and any other afterwards. Tests set this to 0. */
-    private static final long SHORT_LOG_COUNT = Long.getLong("zkentrypoint.shortLogCount", 5_000);
 
     private final TrackedDatabase database;
     private final FileTxnSnapLog files;
@@ -36,7 +32,8 @@ public final class LeaderSnapshot {
     /** Checks whether a restart would rebuild the current data from the newest snapshot and the log. */
     public boolean canSkip() {
         if (!database.isInitialized() || database.schedule.isSnapshotDemanded()) return false;
-        if (database.getDataTree().cachedApproximateDataSize() < SMALL_DATA_BYTES) return false;
+        if (database.getDataTree().cachedApproximateDataSize()
+                < database.settings.limits().smallDataBytes()) return false;
         // A new leader deletes ephemeral znodes that have no session. No transaction records that, only its snapshot.
         if (!database.getSessionWithTimeOuts().keySet().containsAll(database.getSessions())) return false;
         try {
@@ -68,7 +65,8 @@ public final class LeaderSnapshot {
     /** Returns false if the log has a gap. For a long log, the record in memory decides, and the files are read later. */
     private boolean checkLogAfter(SnapshotInfo snapshot) throws IOException {
         long endZxid = database.applied.getLastZxid();
-        boolean isLong = database.schedule.countSinceSnapshot() >= SHORT_LOG_COUNT;
+        boolean isLong = database.schedule.countSinceSnapshot()
+                >= database.settings.limits().shortLogCount();
         if (isLong && database.getLogged().covers(snapshot.zxid, endZxid, database.applied.predecessors)) {
             Daemons.start("LogCheck", () -> checkWhileServing(snapshot, endZxid));
             return true;

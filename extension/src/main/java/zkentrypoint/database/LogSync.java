@@ -8,6 +8,7 @@ import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.support.Nullable;
 
 /**
  * Decides whether a learner can be synced from the transaction log, and reads the transactions that it needs.
@@ -59,7 +60,7 @@ public final class LogSync {
     }
 
     /** Returns null if the log is too large, or lacks the learner's last transaction. */
-    private LogDiff openDiff(long learnerZxid, long sizeLimit) throws IOException {
+    private @Nullable LogDiff openDiff(long learnerZxid, long sizeLimit) throws IOException {
         TxnIterator log = database.openLog(learnerZxid);
         LogDiff diff = null;
         try {

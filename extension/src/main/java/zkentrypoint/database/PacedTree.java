@@ -6,6 +6,7 @@ import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
+import zkentrypoint.database.DatabaseSettings.Limits;
 
 /**
  * A data tree that times its snapshots, so that a large, busy server does not spend much of its time writing them.
@@ -14,15 +15,7 @@ import org.apache.zookeeper.server.quorum.LearnerHandler;
  * it.
  */
 final class PacedTree extends TolerantTree {
-    /** Tests set this to pace the snapshots of a small tree, whatever its snapCount. */
-    private static final Long TEST_LOG_BYTES = Long.getLong("zkentrypoint.pacedLogBytes");
-    /** The pause after a snapshot is at most this many times as long as the snapshot took. */
-    private static final long PAUSE_FACTOR = Long.getLong("zkentrypoint.snapshotPauseFactor", 40);
-
     private static final double MIN_SHARE = 0.6;
-
-    /** A snapCount that the user has set keeps its meaning. QuorumPeerConfig turns it into this property. */
-    private final boolean isPaced = TEST_LOG_BYTES != null || System.getProperty("zookeeper.snapCount") == null;
 
     private volatile SnapshotPace pace = SnapshotPace.NO_PAUSE;
 
@@ -44,12 +37,13 @@ final class PacedTree extends TolerantTree {
 
     private void rest(long startMs) {
         double share = ThreadLocalRandom.current().nextDouble(MIN_SHARE, 1);
-        pace = SnapshotPace.after(startMs, Time.currentElapsedTime(), PAUSE_FACTOR, share);
+        pace = new SnapshotPace(startMs, Time.currentElapsedTime(), share);
     }
 
-    boolean putsOffSnapshot(long logCount, long logBytes) {
-        long treeBytes = TEST_LOG_BYTES != null ? TEST_LOG_BYTES : estimateBytes();
-        return isPaced && pace.putsOffSnapshot(Time.currentElapsedTime(), logCount, logBytes, treeBytes);
+    boolean putsOffSnapshot(long logCount, long logBytes, Limits limits) {
+        long treeBytes = limits.pacedLogBytes() == Limits.SIZE_OF_TREE ? estimateBytes() : limits.pacedLogBytes();
+        return pace.isResting(Time.currentElapsedTime(), limits.pauseFactor())
+                && pace.hasRoom(logCount, logBytes, treeBytes);
     }
 
     long estimateBytes() {

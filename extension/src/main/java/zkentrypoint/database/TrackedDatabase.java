@@ -21,6 +21,7 @@ import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.support.Supervisor;
 
 /**
@@ -35,19 +36,19 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
     private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
     /** ZooKeeper pads each log file, so this much of it may be empty. */
     static final long LOG_PADDING_BYTES = 64 << 20;
-    /** Set if the user has chosen a snapshotSizeFactor, or if this version needs the -1 in zoo.cfg even with LogSync. */
-    private static final boolean KEEPS_SIZE_FACTOR = Boolean.getBoolean("zkentrypoint.keepSizeFactor");
     /** Before 3.9.4, a learner leaves what it applies during a sync out of the commit log (ZOOKEEPER-4925). */
     private static final boolean SYNC_SKIPS_COMMIT_LOG = IS_BEFORE_3_9_4;
 
     final AppliedTransactions applied = new AppliedTransactions();
-    final TrustedRange trustedRange = new TrustedRange();
+    final TrustedRange trustedRange;
+    final DatabaseSettings settings;
     final SnapshotSchedule schedule = new SnapshotSchedule(this, SyncRequestProcessor::getSnapCount);
     public final LogSync logSync = new LogSync(this);
     public final LeaderSnapshot leaderSnapshot;
     public final Truncation truncation;
     private final FastForward fastForward;
     private final QuorumPeer peer;
+    private final Supervisor supervisor;
     /** The QuorumPeer replaces it when it clears the database. */
     private volatile LoggedTransactions logged = new LoggedTransactions();
     /**
@@ -57,13 +58,22 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
     private final Object appendLock = new Object();
 
     /** {@code beforeWait} runs before a shutdown of the server waits for a snapshot in progress. */
-    public TrackedDatabase(FileTxnSnapLog files, QuorumPeer peer, Runnable beforeWait) {
-        super(files);
+    public TrackedDatabase(
+            FileTxnSnapLog files,
+            DatabaseSettings settings,
+            Heap heap,
+            QuorumPeer peer,
+            Supervisor supervisor,
+            Runnable beforeWait) {
+        super(files, settings, heap);
+        this.settings = settings;
+        this.supervisor = supervisor;
+        trustedRange = new TrustedRange(settings.logTrustedFrom());
         this.peer = peer;
         leaderSnapshot = new LeaderSnapshot(this, files, peer);
         fastForward = new FastForward(this, files, peer, beforeWait);
         truncation = new Truncation(files);
-        if (!KEEPS_SIZE_FACTOR) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
+        if (!settings.keepsSizeFactor()) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
         LOG.info("The zk-entrypoint extension is active");
     }
 
@@ -84,7 +94,7 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
 
     @Override
     public long loadDataBase() throws IOException {
-        long zxid = SnapshotFallback.load(snapLog, super::loadDataBase, Supervisor::confirmFallback);
+        long zxid = SnapshotFallback.load(snapLog, super::loadDataBase, supervisor::confirmFallback);
         applied.recordLoad(zxid);
         getPacedTree().reportLostAcls();
         trustedRange.recordLoad(zxid);
@@ -109,14 +119,14 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
     /** Changes nothing. After the exception, the server leaves its leader. */
     @Override
     public boolean truncateLog(long zxid) throws IOException {
-        BooleanSupplier isAllowed = () -> Supervisor.allowsTruncation(zxid, peer);
+        BooleanSupplier isAllowed = () -> supervisor.allowsTruncation(zxid, peer);
         throw new IOException(
                 truncation.request(zxid, getDataTreeLastProcessedZxid(), peer.getAcceptedEpoch(), isAllowed));
     }
 
     @Override
     public void deserializeSnapshot(InputArchive snapshot) throws IOException {
-        if (!Supervisor.allowsSnapshot(peer)) throw new IOException("The data of the sender is known to be wrong");
+        if (!supervisor.allowsSnapshot(peer)) throw new IOException("The data of the sender is known to be wrong");
         super.deserializeSnapshot(snapshot);
         truncation.cutLog();
     }
@@ -145,7 +155,7 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
     public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
         long zxid = header.getZxid();
         fastForward.recordApplyingThread();
-        if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) Supervisor.recordCommitted(zxid);
+        if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) supervisor.recordCommitted(zxid);
         ProcessTxnResult result = super.processTxn(header, txn, digest);
         // A transaction that throws stays unapplied, so that fastForwardDataBase tries it again.
         recordApplied(zxid);
@@ -230,7 +240,7 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
     @Override
     public long calculateTxnLogSizeLimit() {
         long limit = super.calculateTxnLogSizeLimit();
-        return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, 5 * LOG_PADDING_BYTES);
+        return settings.keepsSizeFactor() ? limit : Math.max(limit, 5 * LOG_PADDING_BYTES);
     }
 
     @Override
@@ -264,7 +274,7 @@ public final class TrackedDatabase extends BoundedDatabase implements SnapshotSc
 
     @Override
     public boolean putsOffSnapshot(long logCount, long logBytes) {
-        return getPacedTree().putsOffSnapshot(logCount, logBytes);
+        return settings.pacesSnapshots() && getPacedTree().putsOffSnapshot(logCount, logBytes, settings.limits());
     }
 
     /** The SyncRequestProcessor calls this when it begins a snapshot. */

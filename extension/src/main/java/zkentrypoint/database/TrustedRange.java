@@ -7,11 +7,15 @@ package zkentrypoint.database;
  * <p>Threads: the thread that applies transactions writes it, and LearnerHandlers read it.
  */
 final class TrustedRange {
-    private static final long UNKNOWN = -1;
+    static final long UNKNOWN = -1;
     private static final long EMPTY = Long.MAX_VALUE;
 
     /** The oldest zxid in the range. The supervisor passes the first value. */
-    private volatile long start = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
+    private volatile long start;
+
+    TrustedRange(long start) {
+        this.start = start;
+    }
 
     boolean includes(long zxid) {
         return zxid >= start;

@@ -1,10 +1,8 @@
 package zkentrypoint.failover;
 
-import org.apache.zookeeper.common.Time;
+import java.util.function.LongPredicate;
 import org.apache.zookeeper.server.quorum.Election;
-import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.Vote;
-import zkentrypoint.support.Supervisor;
 
 /**
  * Keeps a server that should not lead from winning an election.
@@ -15,14 +13,18 @@ public final class Candidacy {
     /** How long a former leader stays out of the election. That is far longer than an election takes. */
     private static final long STAND_ASIDE_MS = 3_000;
 
-    private final QuorumPeer peer;
+    private final Member member;
+    private final LongPredicate allowsWinningTies;
     private volatile boolean yieldsTies;
-    private long votesAgainAtMs = Time.currentElapsedTime();
+    private long votesAgainAtMs;
     /** A leader that was elected by an understated zxid may never get its quorum, so the next vote has the true one. */
     private boolean mayYield = true;
 
-    Candidacy(QuorumPeer peer) {
-        this.peer = peer;
+    /** {@code allowsWinningTies} gets the id of the former leader. */
+    public Candidacy(Member member, LongPredicate allowsWinningTies) {
+        this.member = member;
+        this.allowsWinningTies = allowsWinningTies;
+        votesAgainAtMs = member.nowMs();
     }
 
     /**
@@ -36,8 +38,8 @@ public final class Candidacy {
 
     /** The followers may have left because they cannot connect to this server. It would still win, with its zxid. */
     public void recordEndOfLeadership(LeaseKeeper lease, boolean wasDismissed) {
-        if (wasDismissed || (DeadNodeWatch.IS_ON && !lease.isLeaderNeeded())) {
-            votesAgainAtMs = Time.currentElapsedTime() + STAND_ASIDE_MS;
+        if (wasDismissed || (member.detectsDeadNodes() && !lease.isLeaderNeeded())) {
+            votesAgainAtMs = member.nowMs() + STAND_ASIDE_MS;
         }
     }
 
@@ -45,14 +47,13 @@ public final class Candidacy {
         mayYield = true;
     }
 
-    public Vote lookForLeader(Election election) throws InterruptedException {
-        // An observer would take the old vote for a new one, and wait initLimit for the dead leader. It ignores zxid
-        // -1.
-        Vote oldVote = peer.getCurrentVote();
-        if (oldVote != null) peer.setCurrentVote(new Vote(oldVote.getId(), -1));
-        Thread.sleep(Math.max(0, votesAgainAtMs - Time.currentElapsedTime()));
-        long formerLeaderId = oldVote == null ? 0 : oldVote.getId();
-        yieldsTies = mayYield && !Supervisor.allowsWinningTies(formerLeaderId);
+    /** Returns how long this server must still stay out of the election. */
+    public long getStandAsideMs() {
+        return Math.max(0, votesAgainAtMs - member.nowMs());
+    }
+
+    public Vote lookForLeader(Election election, long formerLeaderId) throws InterruptedException {
+        yieldsTies = mayYield && !allowsWinningTies.test(formerLeaderId);
         if (yieldsTies) mayYield = false;
         try {
             return election.lookForLeader();

@@ -3,9 +3,8 @@ package zkentrypoint.failover;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -15,6 +14,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer.QuorumServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.support.Daemons;
+import zkentrypoint.support.Nullable;
 
 /**
  * Leaves a leader on a dead host without waiting for syncLimit, if enough voters are within reach to elect another.
@@ -22,47 +22,34 @@ import zkentrypoint.support.Daemons;
  * {@link Lease} no longer covers. docs/design/extension.md explains the rules.
  *
  * <p>Threads: it runs in a thread of its own, which alone uses the fields that say nothing else. The QuorumPeer calls
- * {@link #recordStartOfService}. Any thread may call {@link #hasLeftEarly} and {@link #getGraceMs}.
+ * {@link #recordStartOfService}. Any thread may call {@link #hasLeftEarly}.
  */
 public final class DeadNodeWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DeadNodeWatch.class);
-    /** The health port of the members, or 0 if they have none. Without this property, the watch is off. */
-    private static final Integer HEALTH_PORT = Integer.getInteger("zkentrypoint.deadNodeProbePort");
 
-    public static final boolean IS_ON = HEALTH_PORT != null;
-    /**
-     * The voters are asked in the middle of each round of probes, so the second half, which takes 400 ms, shows that
-     * only the leader is silent.
-     */
-    private static final int HALF_ROUND = Link.PROBES_PER_ROUND / 2;
-    /** After a wider outage, the leader gets longer than ARP's retry interval of 1 s to come back too (arp(7)). */
-    private static final int PROBES_AFTER_OUTAGE = 1_500 / Link.STEP_MS;
-    /** The default of syncLimit. */
-    private static final int MAX_GRACE_TICKS = 5;
+    private final QuorumPeer peer;
+    private final Member member;
+    /** The health port of the members, or 0 if they have none. */
+    private final int healthPort;
 
-    private static final int UNDECIDED = 0;
-
-    private final Member peer;
+    private final Departure departure;
     /** The QuorumPeer writes it. */
-    private volatile Link newestLink;
+    private volatile @Nullable Link newestLink;
     /** The QuorumPeer writes it. */
-    private volatile ZooKeeperServer server;
-    /** The voters that have accepted a connection in this round. The VoterProbe threads add to it. */
-    private final Set<Long> reachableVoters = ConcurrentHashMap.newKeySet();
-    /** Until then, a leader that this server has left early would have served in plain ZooKeeper. Any thread reads it. */
-    private volatile long leftEarlyUntilMs = Long.MIN_VALUE;
+    private volatile @Nullable ClientCutoff cutoff;
 
-    private Link link;
-    /** The number of unanswered probes at which this learner leaves, or UNDECIDED while no quorum is within reach. */
-    private int leavesAtProbe = UNDECIDED;
+    private @Nullable Link link;
 
-    DeadNodeWatch(Member peer) {
+    public DeadNodeWatch(QuorumPeer peer, Member member, int healthPort) {
         this.peer = peer;
+        this.member = member;
+        this.healthPort = healthPort;
+        departure = new Departure(member);
     }
 
     @Override
     public void run() {
-        while (IS_ON) {
+        while (member.detectsDeadNodes()) {
             try {
                 Thread.sleep(Link.STEP_MS);
                 step();
@@ -73,65 +60,46 @@ public final class DeadNodeWatch implements Runnable {
         }
     }
 
-    private void step() {
+    /** Called every Link.STEP_MS. */
+    public void step() {
         if (link != null && (link != newestLink || link.socket.isClosed())) link.cancelProbes();
         link = newestLink;
         if (peer.getZabState() != QuorumPeer.ZabState.BROADCAST) return;
-        LeaseKeeper lease = peer.lease;
-        if (lease != null) stepAsLeader(lease);
-        if (link != null && !link.socket.isClosed()) stepAsLearner();
+        ClientCutoff clients = Objects.requireNonNull(cutoff);
+        Member.Leadership leadership = member.getLeadership();
+        if (leadership != null) {
+            leadership.getLease().step();
+            clients.checkAsLeader(leadership.getLease());
+        }
+        if (link != null && !link.socket.isClosed()) stepAsLearner(link, clients);
     }
 
-    private void stepAsLeader(LeaseKeeper lease) {
-        lease.step();
-        disconnectClients(lease.getAgeMs(), 0);
-    }
-
-    private void stepAsLearner() {
+    private void stepAsLearner(Link link, ClientCutoff clients) {
         link.step();
-        disconnectClients(link.pings.getLeaseAgeMs(), link.pings.getSilenceMs());
-        int probes = link.getUnansweredProbes();
-        planDeparture(probes);
-        boolean isDue = leavesAtProbe != UNDECIDED && probes >= leavesAtProbe && probes > Link.PROBES_PER_ROUND;
-        if (!isDue) return;
+        clients.checkAsLearner(link.pings);
+        if (!departure.isDue(link.getUnansweredProbes(), reachable -> probeVoters(link.leaderId, reachable))) return;
         boolean hasLeft = link.leave();
         if (!hasLeft) return;
-        leftEarlyUntilMs = Time.currentElapsedTime() + getGraceMs();
+        departure.recordLeaving();
         LOG.warn(
                 "Disconnecting from server {}, because it is silent and its host {} does not answer",
                 link.leaderId,
                 link.socket.getInetAddress());
     }
 
-    /** Sets {@link #leavesAtProbe} once a quorum is within reach, and resets it when the leader has answered. */
-    private void planDeparture(int probes) {
-        if (probes < HALF_ROUND) {
-            leavesAtProbe = UNDECIDED;
-            return;
-        }
-        if (leavesAtProbe != UNDECIDED) return;
-        if (probes % Link.PROBES_PER_ROUND == HALF_ROUND) {
-            probeVoters();
-        } else if (peer.isQuorum(reachableVoters)) {
-            boolean isFirstRound = probes <= Link.PROBES_PER_ROUND;
-            leavesAtProbe = probes + (isFirstRound ? HALF_ROUND : PROBES_AFTER_OUTAGE);
-        }
-    }
-
-    private void probeVoters() {
-        reachableVoters.clear();
+    private void probeVoters(long leaderId, Set<Long> reachableVoters) {
         for (QuorumServer voter : peer.getVotingView().values()) {
-            if (voter.id == peer.myId) {
+            if (voter.id == member.getServerId()) {
                 reachableVoters.add(voter.id);
-            } else if (voter.id != link.leaderId) {
+            } else if (voter.id != leaderId) {
                 // Each voter gets a thread, because DNS may block.
-                Daemons.start("VoterProbe", () -> probeVoter(voter));
+                Daemons.start("VoterProbe", () -> probeVoter(voter, reachableVoters));
             }
         }
     }
 
     /** Only an accepted connection counts, because a host without a running server cannot vote. */
-    private void probeVoter(QuorumServer voter) {
+    private static void probeVoter(QuorumServer voter, Set<Long> reachableVoters) {
         InetSocketAddress known = voter.electionAddr.getOne();
         // A replaced pod has a new address, which ZooKeeper looks up only when it needs to connect.
         InetSocketAddress current = new InetSocketAddress(known.getHostString(), known.getPort());
@@ -144,27 +112,10 @@ public final class DeadNodeWatch implements Runnable {
     }
 
     public boolean hasLeftEarly() {
-        return Time.currentElapsedTime() < leftEarlyUntilMs;
+        return departure.hasLeftEarly();
     }
 
-    /** How long the timeouts of the sessions are put off after an early election: syncLimit, but at most its default. */
-    int getGraceMs() {
-        return Math.min(peer.getSyncLimit(), MAX_GRACE_TICKS) * peer.getTickTime();
-    }
-
-    /** Disconnects the clients whose sessions the leader or a successor could soon expire. */
-    private void disconnectClients(long leaseAgeMs, long silenceMs) {
-        if (Math.max(leaseAgeMs, silenceMs) < Lease.DURATION_MS) return;
-        server.getZKDatabase().getSessionWithTimeOuts().forEach((sessionId, timeoutMs) -> {
-            // The leader keeps the session for a little longer than this (LearnerSessions).
-            boolean leaderMayExpire = silenceMs >= timeoutMs;
-            // A client that misses the disconnect gives up by itself after the other two thirds of its timeout.
-            boolean successorMayExpire = leaseAgeMs >= getGraceMs() + timeoutMs / 3;
-            if (leaderMayExpire || successorMayExpire) disconnect(sessionId);
-        });
-    }
-
-    private void disconnect(long sessionId) {
+    private static void disconnect(ZooKeeperServer server, long sessionId) {
         ServerCnxnFactory[] factories = {server.getServerCnxnFactory(), server.getSecureServerCnxnFactory()};
         for (ServerCnxnFactory factory : factories) {
             if (factory != null) factory.closeSession(sessionId, DisconnectReason.CONNECTION_CLOSE_FORCED);
@@ -173,27 +124,30 @@ public final class DeadNodeWatch implements Runnable {
 
     /** Called when this server begins to serve. An observer may have synced from a follower, which stamps no pings. */
     public void recordStartOfService() {
-        server = peer.getActiveServer();
+        ZooKeeperServer server = peer.getActiveServer();
+        cutoff = new ClientCutoff(
+                member, server.getZKDatabase().getSessionWithTimeOuts(), sessionId -> disconnect(server, sessionId));
         Learner learner = peer.follower != null ? peer.follower : peer.observer;
         Socket socket = learner == null ? null : learner.getSocket();
-        QuorumServer leader = socket == null ? null : peer.getView().get(peer.getLeaderId());
-        if (!IS_ON || leader == null) return;
+        if (!member.detectsDeadNodes() || learner == null || socket == null) return;
+        QuorumServer leader = peer.getView().get(peer.getLeaderId());
+        if (leader == null) return;
         int electionPort = leader.electionAddr.getOne().getPort();
-        Link newLink = new Link(leader.id, socket, HEALTH_PORT, electionPort, socket.getPort());
-        // The observers behind an ObserverMaster learn nothing about the lease.
+        Link newLink =
+                new Link(leader.id, socket, new LeaderPings(member::nowMs), healthPort, electionPort, socket.getPort());
         boolean isObserverMaster = peer.follower != null && peer.getObserverMasterPort() > 0;
-        Ping.listenToLeader(learner, new LeaderListener(newLink, !isObserverMaster));
+        Ping.listenToLeader(learner, new LeaderListener(newLink, isObserverMaster));
         newestLink = newLink;
     }
 
-    /** Passes the leader's packets to a link, and sets this learner's flags in the stamp that ZooKeeper sends back. */
+    /** Passes the leader's packets to a link, and answers its pings. */
     private final class LeaderListener implements Ping.Listener {
         private final Link leaderLink;
-        private final boolean keepsLease;
+        private final boolean isObserverMaster;
 
-        LeaderListener(Link leaderLink, boolean keepsLease) {
+        LeaderListener(Link leaderLink, boolean isObserverMaster) {
             this.leaderLink = leaderLink;
-            this.keepsLease = keepsLease;
+            this.isObserverMaster = isObserverMaster;
         }
 
         @Override
@@ -204,10 +158,7 @@ public final class DeadNodeWatch implements Runnable {
         @Override
         public long onStamp(long stamp) {
             leaderLink.pings.recordPing(stamp);
-            long answer = stamp;
-            if (keepsLease) answer |= Ping.KEEPS_LEASE;
-            if (hasLeftEarly()) answer |= Ping.LEFT_EARLY;
-            return answer;
+            return departure.answer(stamp, isObserverMaster);
         }
     }
 }

@@ -17,9 +17,11 @@ public final class ElectionWatch implements Runnable {
     private static final int FIRST_SECONDS = 8;
     private static final int REPEAT_SECONDS = 60;
 
-    private final Member peer;
+    private final QuorumPeer peer;
+    private final long myId;
 
-    public ElectionWatch(Member peer) {
+    public ElectionWatch(QuorumPeer peer, long myId) {
+        this.myId = myId;
         this.peer = peer;
     }
 
@@ -44,9 +46,8 @@ public final class ElectionWatch implements Runnable {
         LOG.info("Reopening the election connections, because there is no leader after {} s", electionSeconds);
         for (QuorumPeer.QuorumServer server : peer.getView().values()) {
             // Only the higher id opens a connection, and it keeps the old one until that has succeeded. A request from
-            // the
-            // lower id would make it close the old one first (QuorumCnxManager.handleConnection).
-            if (server.id >= peer.myId || !connections.connectedToPeer(server.id)) continue;
+            // the lower id would make it close the old one first (QuorumCnxManager.handleConnection).
+            if (server.id >= myId || !connections.connectedToPeer(server.id)) continue;
             server.recreateSocketAddresses();
             connections.initiateConnectionAsync(server.electionAddr, server.id);
         }

@@ -1,11 +1,12 @@
 package zkentrypoint.failover;
 
 import java.util.function.LongSupplier;
+import zkentrypoint.support.GuardedBy;
 
 /**
  * What a learner knows from its leader's pings: how old the {@link Lease} is, and when the learner may leave.
  *
- * <p>Threads: the QuorumPeer records the pings, and the {@link DeadNodeWatch} asks. The monitor guards the fields.
+ * <p>Threads: the QuorumPeer records the pings, and the {@link DeadNodeWatch} asks.
  */
 final class LeaderPings {
     /** Allows for clocks that run at different rates. */
@@ -15,12 +16,16 @@ final class LeaderPings {
 
     private final LongSupplier clockMs;
     /** The last stamp from the leader, or 0 if it keeps no lease. */
+    @GuardedBy("this")
     private long stamp;
 
+    @GuardedBy("this")
     private long stampReadMs;
     /** When the last ping was read that says that the leader hears this learner. */
+    @GuardedBy("this")
     private long heardMs;
     /** The stamp of that ping, or 0. */
+    @GuardedBy("this")
     private long heardStamp;
 
     LeaderPings(LongSupplier clockMs) {

@@ -2,30 +2,35 @@ package zkentrypoint.failover;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import zkentrypoint.support.GuardedBy;
 
 /**
  * The sessions that a leader has recently heard of over one learner's connection. If the learner falls silent, they must
- * last until it has disconnected their clients ({@link DeadNodeWatch}). docs/design/extension.md explains the rule, and
- * test/unit/quorum/lease-sessions-model.ts checks it. Times are those of {@link Lease#now}.
+ * last until it has disconnected their clients ({@link ClientCutoff}). docs/design/extension.md explains the rule.
+ * Times are those of {@link Lease#now}.
  *
- * <p>Threads: any thread may record and ask. Only the DeadNodeWatch calls {@link #step} and {@link #forgetQuiet}. The
- * monitor guards the fields that are not final.
+ * <p>Threads: any thread may record and ask. Only the DeadNodeWatch calls {@link #step} and {@link #forgetQuiet}.
  */
 final class LearnerSessions {
     /** Allows for the delay of the last ping without {@link Ping#UNHEARD}, and for the disconnect itself. */
     private static final int MARGIN_MS = 1_000;
 
-    private final LeaderZooKeeperServer server;
+    private final Sessions server;
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
     /** When the last answer arrived. On a slow link, that is much later than when its ping was sent. */
+    @GuardedBy("this")
     private long heardMs;
 
+    @GuardedBy("this")
     private boolean isSilent;
+
+    @GuardedBy("this")
     private boolean hasNewAnswer;
+
+    @GuardedBy("this")
     private boolean needsRenewal;
 
-    LearnerSessions(LeaderZooKeeperServer server) {
+    LearnerSessions(Sessions server) {
         this.server = server;
     }
 
@@ -62,7 +67,7 @@ final class LearnerSessions {
     void step(long nowMs, long answeredMs) {
         if (!takeRenewal(nowMs)) return;
         forgetQuiet(answeredMs);
-        Map<Long, Integer> firstTimeouts = server.getZKDatabase().getSessionWithTimeOuts();
+        Map<Long, Integer> firstTimeouts = server.getFirstTimeouts();
         reports.forEach((sessionId, report) -> {
             // A resumed session can have another timeout, but the learner goes by the first.
             int timeoutMs = Math.max(report.timeoutMs, firstTimeouts.getOrDefault(sessionId, 0));

@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.zookeeper.common.Time;
-import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
-import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.support.GuardedBy;
+import zkentrypoint.support.Nullable;
 
 /**
  * Connects a leader's {@link Lease} to its learners: it pings them, records their answers, and keeps their sessions.
@@ -29,24 +28,26 @@ public final class LeaseKeeper {
     private static final int STEPS_PER_CLEANUP = 5_000 / Link.STEP_MS;
 
     public final WaitingRequests waiting = new WaitingRequests();
-    private final Member peer;
-    private final LeaderZooKeeperServer server;
+    private final Member member;
+    private final Sessions server;
     /** The newest connection of each learner, by server id. */
     private final Map<Long, Contact> contacts = new ConcurrentHashMap<>();
 
-    private final Lease lease = new Lease(Time::currentElapsedTime, this::couldElectWithout, contacts.values());
+    private final Lease lease;
     /** The learners that would go on serving without the lease. They stay here while they are disconnected. */
     private final Set<Long> plainLearners = ConcurrentHashMap.newKeySet();
-    /** Guarded by the monitor. */
+
+    @GuardedBy("this")
     private boolean hasGivenGrace;
     /** Only the DeadNodeWatch uses it. */
     private long steps;
     /** Only the DeadNodeWatch writes it. It counts steps, so that a pause of this JVM does not end its leadership. */
     private volatile long lapsedMs;
 
-    public LeaseKeeper(Member peer, LeaderZooKeeperServer server) {
-        this.peer = peer;
+    public LeaseKeeper(Member member, Sessions server) {
+        this.member = member;
         this.server = server;
+        lease = new Lease(member::nowMs, this::couldElectWithout, contacts.values());
     }
 
     public long now() {
@@ -64,11 +65,11 @@ public final class LeaseKeeper {
 
     /** Checks whether this leader knows that it held the lease at {@code sinceMs}, or at some later time. */
     public boolean wasHeldSince(long sinceMs) {
-        return !DeadNodeWatch.IS_ON || lease.wasHeldSince(sinceMs);
+        return !member.detectsDeadNodes() || lease.wasHeldSince(sinceMs);
     }
 
-    long stampPing(LearnerHandler handler) {
-        boolean mayLeave = plainLearners.stream().noneMatch(peer::viewContains);
+    long stampPing(Object handler) {
+        boolean mayLeave = plainLearners.stream().noneMatch(member::viewContains);
         Contact contact = findContact(handler);
         boolean isUnheard = contact != null && contact.sessions.markPing();
         return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0) | (isUnheard ? Ping.UNHEARD : 0);
@@ -76,32 +77,32 @@ public final class LeaseKeeper {
 
     /** Records that a session is on the learner of {@code owner}, if that is a LearnerHandler. */
     public void recordSession(Object owner, long sessionId, int timeoutMs) {
-        Contact contact = DeadNodeWatch.IS_ON ? findContact(owner) : null;
+        Contact contact = member.detectsDeadNodes() ? findContact(owner) : null;
         if (contact != null) contact.sessions.recordReport(sessionId, timeoutMs, now());
     }
 
-    private Contact findContact(Object handler) {
+    private @Nullable Contact findContact(Object handler) {
         for (Contact contact : contacts.values()) {
-            if (contact.handler == handler) return contact;
+            if (contact.connection.handler() == handler) return contact;
         }
         return null;
     }
 
-    /** Called before the sync of a learner. */
-    public void addLearner(long id, LearnerHandler handler) {
-        Contact contact = new Contact(id, handler);
-        contact.recordSync(now() + peer.getInitLimitMs());
+    /** Called before the sync of a learner. The result must get its answers. */
+    public Ping.Listener addLearner(long id, LearnerConnection connection) {
+        Contact contact = new Contact(id, connection);
+        contact.recordSync(now() + member.getInitLimitMs());
         contacts.put(id, contact);
         renew();
-        Ping.listenToLearner(handler, contact);
+        return contact;
     }
 
-    public boolean isSyncing(LearnerHandler handler) {
+    public boolean isSyncing(Object handler) {
         Contact contact = findContact(handler);
         return contact != null && contact.answeredMs > now();
     }
 
-    public void recordEndOfSync(Thread handler) {
+    public void recordEndOfSync(Object handler) {
         Contact contact = findContact(handler);
         if (contact != null) {
             contact.recordEndOfSync(now());
@@ -110,7 +111,7 @@ public final class LeaseKeeper {
         renew();
     }
 
-    public void recordClosedConnection(LearnerHandler handler) {
+    public void recordClosedConnection(Object handler) {
         Contact contact = findContact(handler);
         if (contact != null) contact.recordClose(now());
         renew();
@@ -122,10 +123,10 @@ public final class LeaseKeeper {
     }
 
     private boolean couldElectWithout(Set<Long> loyalIds) {
-        Set<Long> others = new HashSet<>(peer.getVotingView().keySet());
-        others.remove(peer.myId);
+        Set<Long> others = new HashSet<>(member.listVoters());
+        others.remove(member.getServerId());
         others.removeAll(loyalIds);
-        return peer.isQuorum(others);
+        return member.isQuorum(others);
     }
 
     /** Called every Link.STEP_MS. */
@@ -137,52 +138,51 @@ public final class LeaseKeeper {
             if (steps % STEPS_PER_CLEANUP == 0) contact.sessions.forgetQuiet(contact.answeredMs);
         }
         steps++;
-        if (isPingDue) listOpenHandlers().forEach(LearnerHandler::ping);
+        if (isPingDue) listOpenConnections().forEach(LearnerConnection::ping);
         waiting.releaseAll();
         lapsedMs = getAgeMs() < Lease.DURATION_MS ? 0 : lapsedMs + Link.STEP_MS;
         if (lapsedMs == LOGGED_LAPSE_MS) {
             LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
         }
-        boolean hasGivenUp = peer.stepDown.checkLapse(Math.min(lapsedMs, getAgeMs()), server, this::listOpenHandlers);
+        boolean hasGivenUp = StepDown.checkLapse(Math.min(lapsedMs, getAgeMs()), server, this::listOpenConnections);
         if (hasGivenUp) lapsedMs = LOGGED_LAPSE_MS;
     }
 
-    private List<LearnerHandler> listOpenHandlers() {
+    private List<LearnerConnection> listOpenConnections() {
         return contacts.values().stream()
                 .filter(contact -> !contact.isClosed)
-                .map(contact -> contact.handler)
+                .map(contact -> contact.connection)
                 .toList();
     }
 
     /** After an early election, the clients get as long to find this leader as they would have had after syncLimit. */
     public synchronized void giveGrace() {
-        int graceMs = peer.deadNodeWatch.getGraceMs();
+        int graceMs = member.getGraceMs();
         // A learner that returns to an older leader has ended no leadership.
         if (hasGivenGrace || now() > graceMs) return;
         hasGivenGrace = true;
-        Map<Long, Integer> timeoutsBySession = server.getZKDatabase().getSessionWithTimeOuts();
-        timeoutsBySession.forEach((sessionId, timeoutMs) -> server.touch(sessionId, timeoutMs + graceMs));
+        server.getFirstTimeouts().forEach((sessionId, timeoutMs) -> server.touch(sessionId, timeoutMs + graceMs));
     }
 
     /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that none has reached. */
     boolean isLeaderNeeded() {
         if (contacts.isEmpty()) return false;
-        long sinceMs = now() - RECENT_TICKS * peer.getTickTime();
+        long sinceMs = now() - RECENT_TICKS * member.getTickTime();
         Set<Long> recentIds = new HashSet<>();
         for (Contact contact : contacts.values()) {
             if (contact.answeredMs >= sinceMs) recentIds.add(contact.id);
         }
-        return !peer.isQuorum(recentIds);
+        return !member.isQuorum(recentIds);
     }
 
     /** One connection of a learner. */
     private final class Contact extends Lease.Answers implements Ping.Listener {
-        final LearnerHandler handler;
+        final LearnerConnection connection;
         final LearnerSessions sessions = new LearnerSessions(server);
 
-        Contact(long id, LearnerHandler handler) {
+        Contact(long id, LearnerConnection connection) {
             super(id);
-            this.handler = handler;
+            this.connection = connection;
         }
 
         /** Records the answer to a ping. */

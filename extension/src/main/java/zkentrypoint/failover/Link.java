@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
-import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ public final class Link {
 
     final long leaderId;
     final Socket socket;
-    final LeaderPings pings = new LeaderPings(Time::currentElapsedTime);
+    final LeaderPings pings;
     private final int healthPort;
     private final int[] serverPorts;
     private final SocketChannel[] probes = new SocketChannel[PROBES_PER_ROUND];
@@ -44,9 +43,10 @@ public final class Link {
     private int silentSteps;
     private int unansweredProbes;
 
-    Link(long leaderId, Socket socket, int healthPort, int... serverPorts) {
+    Link(long leaderId, Socket socket, LeaderPings pings, int healthPort, int... serverPorts) {
         this.leaderId = leaderId;
         this.socket = socket;
+        this.pings = pings;
         this.healthPort = healthPort;
         this.serverPorts = serverPorts;
     }

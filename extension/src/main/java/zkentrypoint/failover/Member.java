@@ -1,49 +1,59 @@
 package zkentrypoint.failover;
 
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Set;
-import javax.security.sasl.SaslException;
-import org.apache.zookeeper.server.quorum.QuorumPeer;
-import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
+import zkentrypoint.support.Nullable;
 
-/**
- * A QuorumPeer with the parts that take part in a failover.
- *
- * <p>Threads: the main thread configures it before it starts. After that, only its own thread writes its fields.
- */
-@SuppressWarnings("this-escape") // The parts only store the reference.
-public abstract class Member extends QuorumPeer {
-    /** A copy of the server id, whose getter was renamed within ZooKeeper 3.8. Set before any other thread starts. */
-    long myId;
-    /** Set while this server leads. The {@link DeadNodeWatch} reads it. */
-    public volatile LeaseKeeper lease;
+/** What the rules of a failover need to know about this server. Any thread may call it. */
+public interface Member {
+    /** The default of syncLimit. */
+    int MAX_GRACE_TICKS = 5;
 
-    public final Candidacy candidacy = new Candidacy(this);
-    public final StepDown stepDown = new StepDown(this);
-    public final DeadNodeWatch deadNodeWatch = new DeadNodeWatch(this);
+    /** Reads a monotonic clock. */
+    long nowMs();
 
-    protected Member() throws SaslException {}
+    long getServerId();
 
-    @Override
-    public void setMyid(long id) {
-        myId = id;
-        super.setMyid(id);
-    }
+    int getTickTime();
 
-    public long getInitLimitMs() {
+    int getInitLimit();
+
+    int getSyncLimit();
+
+    /** Checks whether dead node detection is on. Without it, there is no lease. */
+    boolean detectsDeadNodes();
+
+    Set<Long> listVoters();
+
+    /** Checks whether the server is a voter or an observer. */
+    boolean viewContains(Long id);
+
+    /** Checks whether the voters among these servers are a quorum. */
+    boolean isQuorum(Collection<Long> ids);
+
+    /** Returns null unless this server leads. */
+    @Nullable
+    Leadership getLeadership();
+
+    default long getInitLimitMs() {
         return (long) getTickTime() * getInitLimit();
     }
 
-    public long getSyncLimitMs() {
+    default long getSyncLimitMs() {
         return (long) getTickTime() * getSyncLimit();
     }
 
-    /** Checks whether the voters among these servers are a quorum. Any thread may call this. */
-    public boolean isQuorum(Collection<Long> ids) {
-        QuorumVerifier verifier = getQuorumVerifier();
-        Set<Long> voters = new HashSet<>(ids);
-        voters.retainAll(verifier.getVotingMembers().keySet());
-        return verifier.containsQuorum(voters);
+    /** How long the timeouts of the sessions are put off after an early election: syncLimit, but at most its default. */
+    default int getGraceMs() {
+        return Math.min(getSyncLimit(), MAX_GRACE_TICKS) * getTickTime();
+    }
+
+    /** One term of this server as the leader. */
+    interface Leadership {
+        LeaseKeeper getLease();
+
+        boolean hasLearners();
+
+        void disconnectLearners();
     }
 }

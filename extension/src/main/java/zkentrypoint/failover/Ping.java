@@ -6,7 +6,6 @@ import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
-import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
@@ -41,7 +40,7 @@ public final class Ping {
     private static final long AGE_UNIT_MS = 100;
 
     /** Is told about the packets on one connection, in the thread that reads it. */
-    interface Listener {
+    public interface Listener {
         /** Called for every packet. */
         default void onPacket() {}
 
@@ -74,14 +73,14 @@ public final class Ping {
     }
 
     /** Listens to the answers of a learner. Only its handler may call this. */
-    static void listenToLearner(LearnerHandler handler, Listener listener) {
+    public static void listenToLearner(LearnerHandler handler, Listener listener) {
         ZooKeeperInternals.setInput(handler, new ListeningInput(ZooKeeperInternals.getInput(handler), listener));
     }
 
     /** Stamps the pings to a learner that has synced. Only its handler may call this. */
     public static void stampPingsOf(LearnerHandler handler, LeaseKeeper lease) {
         BinaryOutputArchive output = ZooKeeperInternals.getOutput(handler);
-        ZooKeeperInternals.setOutput(handler, new StampingOutput(output, () -> lease.stampPing(handler)));
+        ZooKeeperInternals.setOutput(handler, new StampingOutput(output, lease::now, () -> lease.stampPing(handler)));
     }
 
     /** ZooKeeper only calls readRecord on this archive. */
@@ -113,18 +112,21 @@ public final class Ping {
     private static final class StampingOutput extends BinaryOutputArchive {
         private final BinaryOutputArchive output;
         private final LongSupplier stamps;
-        private long lastPingMs = Time.currentElapsedTime();
+        private final LongSupplier clockMs;
+        private long lastPingMs;
 
-        StampingOutput(BinaryOutputArchive output, LongSupplier stamps) {
+        StampingOutput(BinaryOutputArchive output, LongSupplier clockMs, LongSupplier stamps) {
             super(null);
             this.output = output;
+            this.clockMs = clockMs;
             this.stamps = stamps;
+            lastPingMs = clockMs.getAsLong();
         }
 
         @Override
         public void writeRecord(Record record, String tag) throws IOException {
             boolean isPing = ((QuorumPacket) record).getType() == ZooKeeperInternals.PING;
-            long nowMs = Time.currentElapsedTime();
+            long nowMs = clockMs.getAsLong();
             if (isPing || nowMs - lastPingMs > INTERVAL_MS) {
                 lastPingMs = nowMs;
                 output.writeRecord(new QuorumPacket(ZooKeeperInternals.PING, stamps.getAsLong(), null, null), tag);

@@ -1,16 +1,15 @@
 package zkentrypoint.failover;
 
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.apache.zookeeper.common.Time;
-import org.apache.zookeeper.server.ZooKeeperServer;
-import org.apache.zookeeper.server.quorum.Leader;
-import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import zkentrypoint.support.Daemons;
+import zkentrypoint.failover.Member.Leadership;
+import zkentrypoint.support.GuardedBy;
+import zkentrypoint.support.Nullable;
 
 /**
  * Decides when this server gives up its leadership, and ends it.
@@ -24,21 +23,25 @@ public final class StepDown {
 
     private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
 
-    private final Member peer;
+    private final Member member;
+    private final Executor threads;
     /** The leader that has been asked to give way. */
-    private volatile Leader dismissed;
-    /** The transaction whose commit a learner waits for, and since when. Guarded by the monitor of this object. */
+    private volatile @Nullable Leadership dismissed;
+    /** The transaction whose commit a learner waits for, and since when. */
+    @GuardedBy("this")
     private long awaitedZxid;
 
+    @GuardedBy("this")
     private long awaitedSinceMs;
 
-    StepDown(Member peer) {
-        this.peer = peer;
+    public StepDown(Member member, Executor threads) {
+        this.member = member;
+        this.threads = threads;
     }
 
     /** The supervisor asks for this, and so does a leader that must wait for a snapshot before it can shut down. */
     public void start() {
-        Daemons.start("StepDown", this::disconnectLearners);
+        threads.execute(this::disconnectLearners);
     }
 
     /**
@@ -46,20 +49,18 @@ public final class StepDown {
      * reconnect until the leader notices that it has lost its quorum, which takes up to one tick.
      */
     private void disconnectLearners() {
-        Leader leader = peer.leader;
+        Leadership leader = member.getLeadership();
         dismissed = leader;
-        long endMs = Time.currentElapsedTime() + 2L * peer.getTickTime();
-        while (leader != null && peer.leader == leader && Time.currentElapsedTime() < endMs) {
-            for (LearnerHandler learner : leader.getLearners()) {
-                Link.disconnect(learner);
-            }
+        long endMs = member.nowMs() + 2L * member.getTickTime();
+        while (leader != null && member.getLeadership() == leader && member.nowMs() < endMs) {
+            leader.disconnectLearners();
             LockSupport.parkNanos(DISCONNECT_INTERVAL_NANOS);
         }
     }
 
     /** Called when a leadership ends. Returns true if this class has ended it. */
     public boolean takeDismissal() {
-        boolean wasDismissed = dismissed == peer.leader;
+        boolean wasDismissed = dismissed == member.getLeadership();
         dismissed = null;
         return wasDismissed;
     }
@@ -68,16 +69,18 @@ public final class StepDown {
      * Gives up once this leader has been without its lease for so long that it has disconnected every client. With the
      * Kubernetes tutorial's syncLimit, it would stay for an hour.
      */
-    boolean checkLapse(long lapsedMs, ZooKeeperServer server, Supplier<List<LearnerHandler>> learners) {
+    static boolean checkLapse(long lapsedMs, Sessions server, Supplier<List<LearnerConnection>> learners) {
         if (lapsedMs < server.getMaxSessionTimeout()) return false;
         LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
-        learners.get().forEach(Link::disconnect);
+        learners.get().forEach(LearnerConnection::disconnect);
         return true;
     }
 
     /** No write commits while the log is full, so a leader whose log hangs gives way if the others can do without it. */
-    public boolean checkStalledLog(long stalledMs, Leader leader, LeaseKeeper lease) {
-        if (stalledMs <= getStallLimitMs() || leader.getLearners().isEmpty() || lease.isLeaderNeeded()) return false;
+    public boolean checkStalledLog(long stalledMs, Leadership leader) {
+        if (stalledMs <= getStallLimitMs()
+                || !leader.hasLearners()
+                || leader.getLease().isLeaderNeeded()) return false;
         LOG.warn("This leader gives way, because its transaction log has stalled");
         disconnectLearners();
         return true;
@@ -89,7 +92,7 @@ public final class StepDown {
      */
     public synchronized void checkLearnerAhead(long zxid, LongPredicate isOutstanding) {
         if (!isOutstanding.test(zxid)) return;
-        long nowMs = Time.currentElapsedTime();
+        long nowMs = member.nowMs();
         if (!isOutstanding.test(awaitedZxid)) {
             awaitedZxid = zxid;
             awaitedSinceMs = nowMs;
@@ -103,6 +106,6 @@ public final class StepDown {
     }
 
     private long getStallLimitMs() {
-        return Math.min(peer.getSyncLimitMs(), MAX_STALL_MS);
+        return Math.min(member.getSyncLimitMs(), MAX_STALL_MS);
     }
 }

@@ -6,16 +6,19 @@ import java.util.Map;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ResponseCache;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
+import zkentrypoint.support.GuardedBy;
+import zkentrypoint.support.Nullable;
 
 /**
  * A cache of serialized replies that is bounded in bytes too. ZooKeeper's keeps 400 of any size, so one client that
  * reads all znodes can double the heap that they take.
  *
- * <p>Threads: any. Its monitor guards its fields.
+ * <p>Threads: any.
  */
 public final class BoundedResponseCache extends ResponseCache {
     /** The least recently used entry comes first. */
+    @GuardedBy("this")
     private final Map<String, Cached> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     private volatile long bytes;
@@ -33,7 +36,7 @@ public final class BoundedResponseCache extends ResponseCache {
         Cached replaced = entries.put(path, new Cached(data, stat));
         bytes += ArraySize.of(data.length) - (replaced == null ? 0 : ArraySize.of(replaced.data.length));
         // A server has two of these caches.
-        long maxBytes = HeapShare.RESPONSE_CACHES.getLimitBytes() / 2;
+        long maxBytes = Heap.OF_JVM.responseCaches.getLimitBytes() / 2;
         Iterator<Cached> oldest = entries.values().iterator();
         while (oldest.hasNext() && (bytes > maxBytes || entries.size() > getCacheSize())) {
             bytes -= ArraySize.of(oldest.next().data.length);
@@ -42,7 +45,7 @@ public final class BoundedResponseCache extends ResponseCache {
     }
 
     @Override
-    public synchronized byte[] get(String path, Stat stat) {
+    public synchronized @Nullable byte[] get(String path, Stat stat) {
         Cached entry = entries.get(path);
         return entry != null && entry.stat.equals(stat) ? entry.data : null;
     }

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.LongSupplier;
+import zkentrypoint.support.GuardedBy;
 
 /**
  * Divides one share of the heap among the connections. A connection may hold a multiple of what is still free, so one
@@ -20,6 +21,7 @@ final class Budget {
 
     private final LongSupplier limitBytes;
     /** The connections that hold next to nothing, and still find no room. */
+    @GuardedBy("this")
     private final Queue<Account> waiting = new PriorityQueue<>(Comparator.comparingLong(account -> account.turn));
     /** What all accounts hold beyond their allowances. */
     private volatile long totalBytes;
@@ -27,8 +29,10 @@ final class Budget {
      * A request's turn is this clock plus its cost, so a small one overtakes large ones. Each grant advances the clock,
      * so that none starves. Serving the longest queue so far advances it by half of one request's cost.
      */
+    @GuardedBy("this")
     private long clock;
 
+    @GuardedBy("this")
     private int longestQueue;
 
     Budget(LongSupplier limitBytes) {
@@ -97,6 +101,7 @@ final class Budget {
             }
         }
 
+        @GuardedBy("Budget.this")
         private void ask(long cost) {
             if (bytes + cost <= ALLOWANCE_BYTES || (waiting.isEmpty() && hasRoom(bytes, cost))) {
                 change(cost);

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.apache.jute.BinaryInputArchive;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
+import zkentrypoint.support.Nullable;
 
 /**
  * The flow control of one client connection. It splits the incoming bytes into requests, and passes each to ZooKeeper
@@ -14,9 +15,9 @@ import zkentrypoint.heap.HeapShare;
  */
 public final class Flow {
     static final int EVENT_XID = -1;
-    static final Budget UPLOADS = createBudget(HeapShare.UPLOADS);
-    static final Budget REPLIES = createBudget(HeapShare.REPLIES);
-    static final Budget WRITES = createBudget(HeapShare.WRITES);
+    static final Budget UPLOADS = createBudget(Heap.OF_JVM.uploads);
+    static final Budget REPLIES = createBudget(Heap.OF_JVM.replies);
+    static final Budget WRITES = createBudget(Heap.OF_JVM.writes);
 
     /** A longer request is an upload, which must be admitted before it is read. */
     private static final int READ_AHEAD_BYTES = 4 << 10;
@@ -31,9 +32,9 @@ public final class Flow {
 
     private final Input input = new Input(BinaryInputArchive.maxBuffer);
     /** The request that is arriving, or waits to be admitted. */
-    private ByteBuffer next;
+    private @Nullable ByteBuffer next;
     /** The estimate for that request, which must not change while it waits. */
-    private RequestCost nextCost;
+    private @Nullable RequestCost nextCost;
 
     private int unwantedBytes;
     private volatile boolean wantsBytes = true;
@@ -47,7 +48,7 @@ public final class Flow {
         FlowMonitor.watch(this);
     }
 
-    private static Budget createBudget(HeapShare share) {
+    private static Budget createBudget(Heap.Share share) {
         Budget budget = new Budget(share::getLimitBytes);
         share.track(budget::getTotalBytes);
         return budget;
@@ -93,14 +94,14 @@ public final class Flow {
             if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(next.limit())) return true;
             if (nextCost == null) nextCost = RequestCost.of(next, transport);
             if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
-            submitNext();
+            submit(next, nextCost);
         }
         return false;
     }
 
-    private void submitNext() throws IOException {
-        ByteBuffer request = next.flip();
-        Refusal refusal = nextCost.refusal;
+    private void submit(ByteBuffer request, RequestCost cost) throws IOException {
+        request.flip();
+        Refusal refusal = cost.refusal;
         next = null;
         nextCost = null;
         if (refusal != null) FlowLog.recordRefusal(this, refusal.reason);
@@ -124,8 +125,7 @@ public final class Flow {
             if (RequestCost.isRead(next)) {
                 next = null;
             } else {
-                nextCost = RequestCost.of(next, transport);
-                submitNext();
+                submit(next, RequestCost.of(next, transport));
             }
         }
     }
@@ -140,7 +140,7 @@ public final class Flow {
     }
 
     /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
-    public void recordQueued(int xid, int length, byte[] body) {
+    public void recordQueued(int xid, int length, @Nullable byte[] body) {
         ledger.recordQueued(xid, length, length > Ledger.OVERHEAD_BYTES ? body : null);
         if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
     }

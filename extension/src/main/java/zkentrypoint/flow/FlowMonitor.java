@@ -19,7 +19,7 @@ import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
 
 /**
  * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, and takes memory
@@ -199,7 +199,7 @@ public final class FlowMonitor {
 
     /** Nothing holds watch events back, and a reply can be larger than expected, so they can exceed their share. */
     static void checkOverflow() {
-        if (Flow.REPLIES.getTotalBytes() <= HeapShare.REPLIES.getOverflowBytes()) return;
+        if (Flow.REPLIES.getTotalBytes() <= Heap.OF_JVM.replies.getOverflowBytes()) return;
         if (!IS_ENDING_OVERFLOW.compareAndSet(false, true)) return;
         THREAD.execute(() -> {
             runLogged(FlowMonitor::endOverflow);
@@ -212,7 +212,7 @@ public final class FlowMonitor {
         long unsentBytes =
                 holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
         for (Flow flow : holders) {
-            if (unsentBytes <= HeapShare.REPLIES.getOverflowBytes()) return;
+            if (unsentBytes <= Heap.OF_JVM.replies.getOverflowBytes()) return;
             unsentBytes -= flow.ledger.getUnsentBytes();
             disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
         }

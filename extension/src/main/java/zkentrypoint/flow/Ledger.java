@@ -6,6 +6,8 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
 import zkentrypoint.heap.ArraySize;
+import zkentrypoint.support.GuardedBy;
+import zkentrypoint.support.Nullable;
 
 /**
  * The heap that one connection holds, from the arrival of each request until its reply has been sent.
@@ -13,7 +15,7 @@ import zkentrypoint.heap.ArraySize;
  * <p>A request takes from the budgets for uploads, replies and writes, always in that order. Whatever it holds in one
  * waits only for a later budget, for ZooKeeper or for its own client, so the budgets cannot deadlock.
  *
- * <p>Threads: any. Its monitor guards its fields, and is held while a {@link Budget} is called.
+ * <p>Threads: any. Its monitor is held while a {@link Budget} is called.
  */
 final class Ledger {
     /** The objects around a request or a reply. */
@@ -30,17 +32,28 @@ final class Ledger {
     final Budget.Account writes;
     private final Budget replyBudget;
     private final Runnable resume;
+
+    @GuardedBy("this")
     private final Queue<Request> inProgress = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Queue<Reply> unsent = new ArrayDeque<>();
     /** The last unsent reply that has each of these arrays as its body. That reply carries the charge for the array. */
+    @GuardedBy("this")
     private final Map<byte[], Reply> lastWithBody = new HashMap<>();
 
     private volatile long unsentBytes;
+
+    @GuardedBy("this")
     private int reads;
     /** Set while the next request has room for its reply, and waits for the budget for writes. */
+    @GuardedBy("this")
     private boolean hasReplyRoom;
 
+    @GuardedBy("this")
     private boolean resumesOnReply;
+
+    @GuardedBy("this")
     private boolean isClosed;
 
     /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
@@ -85,6 +98,7 @@ final class Ledger {
     }
 
     /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
+    @GuardedBy("this")
     private boolean hasTooManyReads() {
         return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();
     }
@@ -93,7 +107,7 @@ final class Ledger {
      * Replaces the charges of a request with that of its reply. A watch event belongs to no request. Replies from
      * ZooKeeper's cache can share their body, which is null if that does not matter.
      */
-    synchronized void recordQueued(int xid, int length, byte[] body) {
+    synchronized void recordQueued(int xid, int length, @Nullable byte[] body) {
         if (isClosed) return;
         Reply reply = new Reply(length, body);
         unsent.add(reply);
@@ -114,7 +128,8 @@ final class Ledger {
     }
 
     /** Nearly always, the request is the first. Only authentication is answered out of turn. */
-    private Request removeRequest(int xid) {
+    @GuardedBy("this")
+    private @Nullable Request removeRequest(int xid) {
         for (Iterator<Request> iterator = inProgress.iterator(); iterator.hasNext(); ) {
             Request request = iterator.next();
             if (request.xid != xid) continue;
@@ -189,11 +204,11 @@ final class Ledger {
     }
 
     private static final class Reply {
-        final byte[] body;
+        final @Nullable byte[] body;
         long cost;
         int remaining;
 
-        Reply(int length, byte[] body) {
+        Reply(int length, @Nullable byte[] body) {
             this.body = body;
             cost = OVERHEAD_BYTES + ArraySize.of(length);
             remaining = length;

@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import zkentrypoint.support.GuardedBy;
 
 /**
  * The unsent replies of an NIO connection. Unlike ZooKeeper's queue, it tells the {@link Flow} what has been sent.
  *
- * <p>Threads: any. Its monitor guards its fields, and its holder never blocks or closes the connection.
+ * <p>Threads: any. The holder of its monitor never blocks or closes the connection.
  */
 public final class NioReplies {
     private static final ThreadLocal<ByteBuffer> OUTPUT =
@@ -19,7 +20,11 @@ public final class NioReplies {
     private final SocketChannel socket;
     private final Flow flow;
     private final Runnable onReplySent;
+
+    @GuardedBy("this")
     private final Queue<ByteBuffer> buffers = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private boolean hasEnded;
 
     public NioReplies(SocketChannel socket, Flow flow, Runnable onReplySent) {

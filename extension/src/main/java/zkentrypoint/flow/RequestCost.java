@@ -3,6 +3,7 @@ package zkentrypoint.flow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Objects;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.MultiOperationRecord;
@@ -17,8 +18,9 @@ import org.apache.zookeeper.server.ByteBufferInputStream;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.ZKDatabase;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.TransactionLimit;
+import zkentrypoint.support.Nullable;
 
 /** An estimate of the heap that a request and its reply will take. It is immutable. */
 final class RequestCost {
@@ -34,9 +36,9 @@ final class RequestCost {
     /** This is 0 only for a read. */
     final long writeBytes;
     /** Null if ZooKeeper may get the request. */
-    final Refusal refusal;
+    final @Nullable Refusal refusal;
 
-    private RequestCost(long replyBytes, long writeBytes, Refusal refusal) {
+    private RequestCost(long replyBytes, long writeBytes, @Nullable Refusal refusal) {
         this.replyBytes = replyBytes;
         this.writeBytes = writeBytes;
         this.refusal = refusal;
@@ -53,9 +55,9 @@ final class RequestCost {
     }
 
     /** The whole share is enough to make a write run alone. More would take room from the leader's queues. */
-    private static RequestCost ofWrite(long length, Refusal refusal) {
+    private static RequestCost ofWrite(long length, @Nullable Refusal refusal) {
         long bytes = Ledger.OVERHEAD_BYTES + WRITE_COPIES * ArraySize.of(length);
-        return new RequestCost(0, Math.min(bytes, HeapShare.WRITES.getLimitBytes()), refusal);
+        return new RequestCost(0, Math.min(bytes, Heap.OF_JVM.writes.getLimitBytes()), refusal);
     }
 
     private static RequestCost ofRefusal(String reason, int operations) {
@@ -83,7 +85,7 @@ final class RequestCost {
 
     private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
         // A member whose heap is full still serves every znode that it has accepted.
-        long maxLength = Math.max(BinaryInputArchive.maxBuffer, HeapShare.getRoomBytes() / (REPLY_COPIES + 1));
+        long maxLength = Math.max(BinaryInputArchive.maxBuffer, Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1));
         long length = estimateReply(request, transport, maxLength);
         if (length > maxLength)
             return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
@@ -91,7 +93,7 @@ final class RequestCost {
     }
 
     private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {
-        ZKDatabase database = transport.getServer().getZKDatabase();
+        ZKDatabase database = Objects.requireNonNull(transport.getServer()).getZKDatabase();
         int type = request.getInt(TYPE_OFFSET);
         switch (type) {
             case OpCode.getData:
@@ -144,7 +146,7 @@ final class RequestCost {
     }
 
     /** Returns null for the other types, whose transactions are as large as their requests. */
-    private static Record createGrowingRecord(int type) {
+    private static @Nullable Record createGrowingRecord(int type) {
         switch (type) {
             case OpCode.create:
             case OpCode.create2:

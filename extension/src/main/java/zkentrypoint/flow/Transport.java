@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import zkentrypoint.support.Nullable;
 
 /** What a {@link Flow} needs from an NIO or Netty connection. Any thread may call these, except where noted. */
 public interface Transport {
@@ -13,10 +14,11 @@ public interface Transport {
     ServerCnxn getConnection();
 
     /** Returns null if the member had no quorum when the client connected. */
+    @Nullable
     ZooKeeperServer getServer();
 
     /** Returns the subject of the client's certificate, or null if it has none. */
-    default String getSubject() {
+    default @Nullable String getSubject() {
         return null;
     }
 

@@ -13,11 +13,15 @@ import org.apache.zookeeper.server.quorum.StateSummary;
 import org.apache.zookeeper.server.quorum.auth.QuorumAuthServer;
 import org.apache.zookeeper.txn.CreateSessionTxn;
 import zkentrypoint.failover.DeadNodeWatch;
+import zkentrypoint.failover.LearnerConnection;
+import zkentrypoint.failover.LeaseKeeper;
 import zkentrypoint.failover.Link;
+import zkentrypoint.failover.Member;
 import zkentrypoint.failover.Ping;
 import zkentrypoint.failover.WaitingRequests;
 import zkentrypoint.failover.WaitingRequests.Sender;
 import zkentrypoint.heap.TransactionLimit;
+import zkentrypoint.support.Nullable;
 import zkentrypoint.support.ZooKeeperInternals;
 
 /**
@@ -27,7 +31,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  * commits a transaction. The DeadNodeWatch and StepDown threads call it through a handler. Only the
  * PrepRequestProcessor proposes.
  */
-final class ExtendedLeader extends Leader {
+final class ExtendedLeader extends Leader implements Member.Leadership {
     final ExtendedLeaderServer server;
     private final ProposalPacer pacer;
     private final ExtendedPeer peer;
@@ -39,12 +43,27 @@ final class ExtendedLeader extends Leader {
         pacer = new ProposalPacer(this, peer);
     }
 
+    @Override
+    public LeaseKeeper getLease() {
+        return server.lease;
+    }
+
+    @Override
+    public boolean hasLearners() {
+        return !getLearners().isEmpty();
+    }
+
+    @Override
+    public void disconnectLearners() {
+        getLearners().forEach(Link::disconnect);
+    }
+
     /**
      * The constructor of a LearnerHandler would do the login in the only thread that accepts connections, where a silent
      * one blocks all others. {@link #addLearnerHandler} does it instead.
      */
     @Override
-    public QuorumAuthServer getQuorumAuthServer() {
+    public @Nullable QuorumAuthServer getQuorumAuthServer() {
         return null;
     }
 
@@ -82,7 +101,7 @@ final class ExtendedLeader extends Leader {
         super.waitForEpochAck(id, learner);
         // The leader's own thread calls this method too.
         if (!(Thread.currentThread() instanceof LearnerHandler handler)) return;
-        server.lease.addLearner(id, handler);
+        Ping.listenToLearner(handler, server.lease.addLearner(id, new Connection(handler)));
         peer.stepDown.checkLearnerAhead(learner.getLastZxid(), server::isOutstanding);
         server.database.logSync.prepare(learner.getLastZxid());
     }
@@ -92,7 +111,7 @@ final class ExtendedLeader extends Leader {
     public void waitForStartup() throws InterruptedException {
         super.waitForStartup();
         server.lease.recordEndOfSync(Thread.currentThread());
-        if (DeadNodeWatch.IS_ON) Ping.stampPingsOf((LearnerHandler) Thread.currentThread(), server.lease);
+        if (peer.detectsDeadNodes()) Ping.stampPingsOf((LearnerHandler) Thread.currentThread(), server.lease);
     }
 
     @Override
@@ -121,7 +140,7 @@ final class ExtendedLeader extends Leader {
      */
     @Override
     public long getLastProposed() {
-        return DeadNodeWatch.IS_ON ? 0 : super.getLastProposed();
+        return peer.detectsDeadNodes() ? 0 : super.getLastProposed();
     }
 
     /** A LearnerHandler calls this for each session in the answer to a ping. */
@@ -147,6 +166,18 @@ final class ExtendedLeader extends Leader {
         try {
             super.revalidateSession(request, handler);
         } catch (IOException malformed) {
+            Link.disconnect(handler);
+        }
+    }
+
+    private record Connection(LearnerHandler handler) implements LearnerConnection {
+        @Override
+        public void ping() {
+            handler.ping();
+        }
+
+        @Override
+        public void disconnect() {
             Link.disconnect(handler);
         }
     }

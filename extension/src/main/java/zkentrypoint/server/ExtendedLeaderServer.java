@@ -1,6 +1,7 @@
 package zkentrypoint.server;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.zookeeper.KeeperException.SessionExpiredException;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -12,6 +13,7 @@ import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import zkentrypoint.database.TrackedDatabase;
 import zkentrypoint.failover.LeaseKeeper;
+import zkentrypoint.failover.Sessions;
 import zkentrypoint.failover.WaitingRequests;
 import zkentrypoint.failover.WaitingRequests.Sender;
 
@@ -22,7 +24,7 @@ import zkentrypoint.failover.WaitingRequests.Sender;
  * <p>Threads: the RequestThrottler submits the requests of this server's own clients, and each LearnerHandler those of
  * its learner. The CommitProcessor applies transactions. {@link WaitingRequests} says which thread releases a request.
  */
-final class ExtendedLeaderServer extends LeaderZooKeeperServer {
+final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessions {
     final TrackedDatabase database;
     final LeaseKeeper lease;
     private final ExtendedPeer peer;
@@ -34,6 +36,11 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer {
         this.peer = peer;
         this.database = database;
         lease = new LeaseKeeper(peer, this);
+    }
+
+    @Override
+    public Map<Long, Integer> getFirstTimeouts() {
+        return database.getSessionWithTimeOuts();
     }
 
     void recordCommit(long zxid) {

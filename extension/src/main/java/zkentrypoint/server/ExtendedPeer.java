@@ -1,18 +1,30 @@
 package zkentrypoint.server;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Election;
 import org.apache.zookeeper.server.quorum.Leader;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
+import zkentrypoint.database.DataSize;
 import zkentrypoint.database.TrackedDatabase;
 import zkentrypoint.database.Truncation;
+import zkentrypoint.failover.Candidacy;
+import zkentrypoint.failover.DeadNodeWatch;
 import zkentrypoint.failover.ElectionWatch;
 import zkentrypoint.failover.Member;
+import zkentrypoint.failover.StepDown;
 import zkentrypoint.flow.WrongData;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.support.Daemons;
+import zkentrypoint.support.Nullable;
 import zkentrypoint.support.Supervisor;
 
 /**
@@ -20,30 +32,92 @@ import zkentrypoint.support.Supervisor;
  *
  * <p>Threads: the main thread configures it before it starts. After that, only its own thread writes its fields.
  */
-final class ExtendedPeer extends Member {
-    ExtendedPeer() throws SaslException {}
+final class ExtendedPeer extends QuorumPeer implements Member {
+    final Heap heap;
+    final Supervisor supervisor;
+    final Candidacy candidacy;
+    final StepDown stepDown;
+    final DeadNodeWatch deadNodeWatch;
+    private final ServerSettings settings;
+    private final LongSupplier clockMs;
+    /** A copy of the server id, whose getter was renamed within ZooKeeper 3.8. Set before any other thread starts. */
+    private long myId;
+
+    private volatile @Nullable ExtendedLeader leadership;
+
+    ExtendedPeer(ServerSettings settings, Heap heap, Supervisor supervisor, LongSupplier clockMs) throws SaslException {
+        this.settings = settings;
+        this.heap = heap;
+        this.supervisor = supervisor;
+        this.clockMs = clockMs;
+        candidacy = new Candidacy(
+                this, formerLeaderId -> settings.winsTies() || supervisor.allowsWinningTies(formerLeaderId));
+        stepDown = new StepDown(this, task -> Daemons.start("StepDown", task));
+        deadNodeWatch = new DeadNodeWatch(this, this, settings.probePort().orElse(0));
+    }
+
+    @Override
+    public long nowMs() {
+        return clockMs.getAsLong();
+    }
+
+    @Override
+    public void setMyid(long id) {
+        myId = id;
+        super.setMyid(id);
+    }
+
+    @Override
+    public long getServerId() {
+        return myId;
+    }
+
+    @Override
+    public boolean detectsDeadNodes() {
+        return settings.probePort().isPresent();
+    }
+
+    @Override
+    public Set<Long> listVoters() {
+        return getVotingView().keySet();
+    }
+
+    @Override
+    public boolean isQuorum(Collection<Long> ids) {
+        QuorumVerifier verifier = getQuorumVerifier();
+        Set<Long> voters = new HashSet<>(ids);
+        voters.retainAll(verifier.getVotingMembers().keySet());
+        return verifier.containsQuorum(voters);
+    }
+
+    @Override
+    public @Nullable Leadership getLeadership() {
+        return leadership;
+    }
 
     /** QuorumPeer.start loads the database, which may already need an answer from the supervisor. */
     @Override
     public synchronized void start() {
-        Supervisor.listen(Map.of(
-                "step-down", stepDown::start,
-                "refuse-clients", () -> WrongData.setRefusesClients(true),
-                "admit-clients", () -> WrongData.setRefusesClients(false)));
+        supervisor.listen(
+                System.in,
+                Map.of(
+                        "step-down", stepDown::start,
+                        "refuse-clients", () -> WrongData.setRefusesClients(true),
+                        "admit-clients", () -> WrongData.setRefusesClients(false)));
         super.start();
     }
 
     @Override
     public void run() {
         Daemons.start("DeadNodeWatch", deadNodeWatch);
-        Daemons.start("ElectionWatch", new ElectionWatch(this));
+        Daemons.start("ElectionWatch", new ElectionWatch(this, myId));
         super.run();
     }
 
     @Override
-    protected synchronized void setLeader(Leader newLeader) {
-        if (lease != null) candidacy.recordEndOfLeadership(lease, stepDown.takeDismissal());
-        lease = newLeader == null ? null : ((ExtendedLeader) newLeader).server.lease;
+    protected synchronized void setLeader(@Nullable Leader newLeader) {
+        if (leadership != null) candidacy.recordEndOfLeadership(leadership.getLease(), stepDown.takeDismissal());
+        leadership = (ExtendedLeader) newLeader;
         super.setLeader(newLeader);
     }
 
@@ -103,7 +177,10 @@ final class ExtendedPeer extends Member {
     /** Replaces the new, empty database that QuorumPeerMain.runFromConfig passes. */
     @Override
     public void setZKDatabase(ZKDatabase unused) {
-        super.setZKDatabase(new TrackedDatabase(getTxnFactory(), this, this::releaseLearners));
+        TrackedDatabase database = new TrackedDatabase(
+                getTxnFactory(), settings.database(), heap, this, supervisor, this::releaseLearners);
+        DataSize.track(database, heap);
+        super.setZKDatabase(database);
     }
 
     /** Leader.shutdown disconnects the learners last. They can elect another leader while it waits. */

@@ -2,6 +2,7 @@ package zkentrypoint.server;
 
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
+import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.ExitCode;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
@@ -10,6 +11,8 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.heap.Heap;
+import zkentrypoint.support.Supervisor;
 
 /** ZooKeeper's server, with an {@link ExtendedPeer}. */
 public final class ExtendedServer extends QuorumPeerMain {
@@ -43,6 +46,11 @@ public final class ExtendedServer extends QuorumPeerMain {
 
     @Override
     protected QuorumPeer getQuorumPeer() throws SaslException {
-        return new ExtendedPeer();
+        ServerSettings settings = ServerSettings.read();
+        Supervisor supervisor = new Supervisor(
+                settings.asksSupervisor(),
+                System.err,
+                () -> Runtime.getRuntime().halt(1));
+        return new ExtendedPeer(settings, Heap.OF_JVM, supervisor, Time::currentElapsedTime);
     }
 }

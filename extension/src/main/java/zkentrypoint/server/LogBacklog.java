@@ -13,7 +13,7 @@ import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import zkentrypoint.database.BoundedDatabase;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.SizedTransaction;
 import zkentrypoint.support.ZooKeeperInternals;
 
@@ -30,15 +30,17 @@ final class LogBacklog {
 
     static final int POLL_INTERVAL_MS = 5;
 
+    private final Heap.Share share;
     private final LongSupplier flushedZxid;
     private final Queue<SizedTransaction> entries = new ArrayDeque<>();
     private volatile long totalBytes;
     private volatile long lastZxid;
 
-    LogBacklog(LongSupplier flushedZxid) {
+    LogBacklog(Heap.Share share, LongSupplier flushedZxid) {
+        this.share = share;
         this.flushedZxid = flushedZxid;
         // The total is updated only by the next transaction, which may never come.
-        HeapShare.LOG_BACKLOG.track(() -> flushedZxid.getAsLong() < lastZxid ? totalBytes : 0);
+        share.track(() -> flushedZxid.getAsLong() < lastZxid ? totalBytes : 0);
     }
 
     /** Stops reading from the leader while the log is behind. Only the thread of the learner may call this. */
@@ -58,7 +60,7 @@ final class LogBacklog {
         while (!entries.isEmpty() && entries.element().zxid() <= flushed) {
             totalBytes -= entries.remove().bytes();
         }
-        return totalBytes > HeapShare.LOG_BACKLOG.getLimitBytes();
+        return totalBytes > share.getLimitBytes();
     }
 
     static void pause() {
@@ -75,7 +77,8 @@ final class LogBacklog {
             super(null);
             this.input = input;
             this.peer = peer;
-            backlog = new LogBacklog(((BoundedDatabase) peer.getActiveServer().getZKDatabase())::getFlushedZxid);
+            backlog = new LogBacklog(peer.heap.logBacklog, ((BoundedDatabase)
+                    peer.getActiveServer().getZKDatabase())::getFlushedZxid);
         }
 
         /** A learner that does not read would not notice that it has lost its leader, so the wait ends after syncLimit. */

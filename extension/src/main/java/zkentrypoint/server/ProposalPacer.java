@@ -7,7 +7,6 @@ import org.slf4j.LoggerFactory;
 import zkentrypoint.failover.Link;
 import zkentrypoint.failover.StepDown;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.heap.HeapShare;
 import zkentrypoint.support.ZooKeeperInternals;
 
 /**
@@ -32,7 +31,7 @@ final class ProposalPacer {
     ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
         this.leader = leader;
         this.peer = peer;
-        log = new LogBacklog(leader.server.database::getFlushedZxid);
+        log = new LogBacklog(peer.heap.logBacklog, leader.server.database::getFlushedZxid);
     }
 
     /**
@@ -43,7 +42,7 @@ final class ProposalPacer {
         waitForLog();
         if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
         // At this rate, a learner that reads nothing fills its share when its timeout has passed.
-        double share = (double) uncheckedBytes / (HeapShare.LEARNER_QUEUE.getLimitBytes() / 2);
+        double share = (double) uncheckedBytes / (peer.heap.learnerQueue.getLimitBytes() / 2);
         uncheckedBytes = 0;
         for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
             LogBacklog.pause();
@@ -57,7 +56,7 @@ final class ProposalPacer {
 
     private void waitForLog() {
         for (long waitedMs = 0; log.isFull() && leader.server.isRunning(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
-            if (peer.stepDown.checkStalledLog(waitedMs, leader, leader.server.lease)) waitedMs = 0;
+            if (peer.stepDown.checkStalledLog(waitedMs, leader)) waitedMs = 0;
             LogBacklog.pause();
         }
     }
@@ -65,9 +64,9 @@ final class ProposalPacer {
     /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */
     private long checkLearners() {
         long timeoutMs = 0;
-        long slowingBytes = HeapShare.LEARNER_QUEUE.getLimitBytes() / 2;
+        long slowingBytes = peer.heap.learnerQueue.getLimitBytes() / 2;
         // Clients that fill the other shares slow writes down earlier, but must not cost a learner its connection.
-        long maxBytes = HeapShare.LEARNER_QUEUE.getLargestLimitBytes();
+        long maxBytes = peer.heap.learnerQueue.getLargestLimitBytes();
         LongSupplier longestQueue = () -> 0;
         for (LearnerHandler learner : leader.getLearners()) {
             LongSupplier queue = createQueueMeter(learner);
@@ -85,7 +84,7 @@ final class ProposalPacer {
             }
         }
         // The learners share their packets, so only the longest queue counts. It can drain while no write arrives.
-        HeapShare.LEARNER_QUEUE.track(longestQueue);
+        peer.heap.learnerQueue.track(longestQueue);
         return Math.min(timeoutMs, StepDown.MAX_STALL_MS);
     }
 

@@ -33,16 +33,24 @@ final class SupervisedElection implements Election {
                     peer.getLearnerType() == LearnerType.OBSERVER ? ServerState.OBSERVING : ServerState.FOLLOWING);
             return peer.getCurrentVote();
         }
-        Supervisor.reportCommitted();
+        peer.supervisor.reportCommitted();
         while (true) {
-            Vote vote = peer.candidacy.lookForLeader(election);
+            Vote vote = vote();
             if (vote == null || !peer.isRunning()) return vote;
             // The other servers may ask for this server's vote in the meantime.
             peer.setCurrentVote(vote);
-            if (Supervisor.allowsLeader(vote.getId(), peer)) return vote;
+            if (peer.supervisor.allowsLeader(vote.getId(), peer)) return vote;
             peer.setPeerState(ServerState.LOOKING);
             Thread.sleep(RETRY_DELAY_MS);
         }
+    }
+
+    private Vote vote() throws InterruptedException {
+        Vote oldVote = peer.getCurrentVote();
+        // An observer would take the old vote for a new one, and wait for the dead leader. It ignores the zxid -1.
+        if (oldVote != null) peer.setCurrentVote(new Vote(oldVote.getId(), -1));
+        Thread.sleep(peer.candidacy.getStandAsideMs());
+        return peer.candidacy.lookForLeader(election, oldVote == null ? 0 : oldVote.getId());
     }
 
     @Override

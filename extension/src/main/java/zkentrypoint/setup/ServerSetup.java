@@ -3,8 +3,11 @@ package zkentrypoint.setup;
 import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import zkentrypoint.database.BoundedDatabase;
+import zkentrypoint.database.DataSize;
+import zkentrypoint.database.DatabaseSettings;
 import zkentrypoint.flow.BoundedResponseCache;
-import zkentrypoint.heap.HeapShare;
+import zkentrypoint.heap.Heap;
+import zkentrypoint.support.Nullable;
 import zkentrypoint.support.ZooKeeperInternals;
 
 /**
@@ -17,18 +20,20 @@ public final class ServerSetup {
     /** Call this before a standalone server loads its data. */
     public static void prepareStandalone(ZooKeeperServer server) {
         if (server.getZKDatabase() != null) return;
-        server.setZKDatabase(new BoundedDatabase(server.getTxnLogFactory()));
+        BoundedDatabase database = new BoundedDatabase(server.getTxnLogFactory(), DatabaseSettings.read(), Heap.OF_JVM);
+        DataSize.track(database, Heap.OF_JVM);
+        server.setZKDatabase(database);
     }
 
     /** Call this for each new connection. The server is null if the member has no quorum. */
-    public static synchronized void boundResponseCaches(ZooKeeperServer server) {
+    public static synchronized void boundResponseCaches(@Nullable ZooKeeperServer server) {
         if (server == null) return;
         ResponseCache data = server.getReadResponseCache();
         ResponseCache children = server.getGetChildrenResponseCache();
         if (data == null || children == null || data instanceof BoundedResponseCache) return;
         BoundedResponseCache boundedData = new BoundedResponseCache(data.getCacheSize(), "getData");
         BoundedResponseCache boundedChildren = new BoundedResponseCache(children.getCacheSize(), "getChildren");
-        HeapShare.RESPONSE_CACHES.track(() -> boundedData.getBytes() + boundedChildren.getBytes());
+        Heap.OF_JVM.responseCaches.track(() -> boundedData.getBytes() + boundedChildren.getBytes());
         ZooKeeperInternals.setResponseCaches(server, boundedData, boundedChildren);
     }
 }

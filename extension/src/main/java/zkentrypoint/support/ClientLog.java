@@ -6,15 +6,21 @@ import java.util.concurrent.TimeUnit;
 /**
  * Limits the log lines about clients to a number in every ten seconds.
  *
- * <p>Threads: any. Its monitor guards its fields.
+ * <p>Threads: any.
  */
 public final class ClientLog {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_TEXT_LENGTH = 300;
 
     private final int maxLines;
+
+    @GuardedBy("this")
     private long periodEndNanos = System.nanoTime();
+
+    @GuardedBy("this")
     private int lines;
+
+    @GuardedBy("this")
     private long omittedLines;
 
     public ClientLog(int maxLines) {
@@ -27,7 +33,7 @@ public final class ClientLog {
     }
 
     /** Returns what follows the address of a client with a certificate. The subject is null if it has none. */
-    public static String formatSubject(String subject) {
+    public static String formatSubject(@Nullable String subject) {
         return subject == null ? "" : " with the subject \"" + escape(subject) + "\"";
     }
 
@@ -38,7 +44,7 @@ public final class ClientLog {
     }
 
     /** Returns null if the line must be omitted. Otherwise, returns a remark about the omitted ones, to append to it. */
-    public synchronized String admit() {
+    public synchronized @Nullable String admit() {
         if (System.nanoTime() - periodEndNanos >= 0) {
             periodEndNanos = System.nanoTime() + PERIOD_NANOS;
             lines = 0;

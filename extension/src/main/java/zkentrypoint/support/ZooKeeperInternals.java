@@ -161,7 +161,7 @@ public final class ZooKeeperInternals {
     }
 
     /** The paths of a watcher are a set in some versions, and the keys of a map in others. */
-    private static int countPaths(Object paths) {
+    private static int countPaths(@Nullable Object paths) {
         if (paths == null) return 0;
         return paths instanceof Map<?, ?> map ? map.size() : ((Collection<?>) paths).size();
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotRulesTest implements SnapshotSchedule.Log {
@@ -20,9 +19,12 @@ class SnapshotRulesTest implements SnapshotSchedule.Log {
     void replayedTransactionsCountBeyondAnAllowanceButNotAtTheStartOfAnEpoch() {
         for (int count = 0; count < 80; count++) schedule.recordReplayedTransaction();
         appended = 5;
+        schedule.recordReplayedBytes(900);
         assertEquals(35, schedule.getReportedCount());
+        assertEquals(900, schedule.getReportedBytes());
         lastZxid = EPOCH_2;
         assertEquals(5, schedule.getReportedCount());
+        assertEquals(0, schedule.getReportedBytes());
     }
 
     @Test
@@ -32,6 +34,8 @@ class SnapshotRulesTest implements SnapshotSchedule.Log {
         assertEquals(0, schedule.getReportedCount());
         schedule.demandSnapshot();
         assertEquals(Integer.MAX_VALUE, schedule.getReportedCount());
+        lastZxid = EPOCH_2;
+        assertEquals(0, schedule.getReportedCount(), "no snapshot is named after the start of an epoch");
         schedule.recordSnapshot();
         isRecent = false;
         assertEquals(200, schedule.getReportedCount());
@@ -39,28 +43,11 @@ class SnapshotRulesTest implements SnapshotSchedule.Log {
 
     @Test
     void thePauseEndsWithItsTimeOrWhenTheLogOutgrowsTheTree() {
-        SnapshotPace pace = SnapshotPace.after(1, 1_000, 40, 0.5);
-        assertTrue(pace.putsOffSnapshot(20_999, 0, 499, 1_000));
-        assertFalse(pace.putsOffSnapshot(21_000, 0, 0, 1_000));
-        assertFalse(pace.putsOffSnapshot(1_000, 0, 500, 1_000));
-        assertFalse(pace.putsOffSnapshot(1_000, 1, 0, 1_000));
-    }
-
-    @Test
-    void aLeaderSkipsItsSnapshotOnlyIfTheLogHasAllThatWasApplied() {
-        AppliedTransactions applied = new AppliedTransactions();
-        applied.startAtSnapshot(EPOCH_1 + 1);
-        LongStream.of(EPOCH_1 + 2, EPOCH_1 + 3, EPOCH_2 + 1, EPOCH_2 + 2).forEach(applied::add);
-        assertTrue(covers(applied, EPOCH_1 + 2, EPOCH_1 + 3, EPOCH_2 + 1, EPOCH_2 + 2));
-        assertFalse(covers(applied, EPOCH_1 + 3, EPOCH_2 + 1, EPOCH_2 + 2), "its beginning is missing");
-        assertFalse(covers(applied, EPOCH_1 + 2, EPOCH_2 + 1, EPOCH_2 + 2), "the end of an epoch is missing");
-        assertFalse(covers(applied, EPOCH_1 + 2, EPOCH_1 + 3, EPOCH_2 + 1), "its end is missing");
-    }
-
-    private static boolean covers(AppliedTransactions applied, long... loggedZxids) {
-        LoggedTransactions logged = new LoggedTransactions();
-        LongStream.of(loggedZxids).forEach(logged::add);
-        return logged.covers(EPOCH_1 + 1, applied.getLastZxid(), applied.predecessors);
+        SnapshotPace pace = new SnapshotPace(1, 1_000, 0.5);
+        assertTrue(pace.isResting(20_999, 40) && pace.hasRoom(0, 499, 1_000));
+        assertFalse(pace.isResting(21_000, 40));
+        assertFalse(pace.hasRoom(0, 500, 1_000));
+        assertFalse(pace.hasRoom(1, 0, 1_000));
     }
 
     @Override

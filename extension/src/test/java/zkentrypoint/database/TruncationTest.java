@@ -1,83 +1,84 @@
 package zkentrypoint.database;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.File;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.apache.zookeeper.ZooDefs.OpCode;
-import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
-import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
-import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
-import org.apache.zookeeper.txn.CreateSessionTxn;
-import org.apache.zookeeper.txn.TxnHeader;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TruncationTest {
-    private static final long KEPT = 0x100000002L;
-    private static final long LAST = 0x100000005L;
-
     @TempDir
     File directory;
 
-    private FileTxnSnapLog files;
-    private Truncation truncation;
+    /** Takes the leader's request to truncate, and connects again. */
+    private static Truncation reconnect(Volume volume, long keptZxid) {
+        assertThrows(IOException.class, () -> volume.database.truncateLog(keptZxid));
+        volume.database.truncation.recordDisconnect();
+        return volume.database.truncation;
+    }
 
-    @BeforeEach
-    void logFiveTransactionsInTwoFiles() throws IOException {
-        files = new FileTxnSnapLog(directory, directory);
-        truncation = new Truncation(files);
-        for (long zxid = KEPT - 1; zxid <= LAST; zxid++) {
-            TxnHeader header = new TxnHeader(zxid, 0, zxid, 0, OpCode.createSession);
-            files.append(new Request(zxid, 0, OpCode.createSession, header, new CreateSessionTxn(1), zxid));
-            if (zxid == KEPT + 1) files.rollLog();
+    @ParameterizedTest
+    @ValueSource(ints = {0, 63, 10})
+    void exactlyTheLaterTransactionsAreCutWhereverTheLogHasGaps(int endsOfFiles) throws Exception {
+        for (int bits = 0; bits < 32; bits++) {
+            for (long keptZxid : Volume.select(15)) {
+                List<Long> logged = Volume.select(32 | bits);
+                Volume volume = new Volume(directory).write(logged, Volume.select(endsOfFiles));
+                reconnect(volume, keptZxid);
+                assertEquals(logged, volume.listLogged());
+                volume.receiveSnapshot(keptZxid);
+                assertEquals(logged.stream().filter(zxid -> zxid <= keptZxid).toList(), volume.listLogged());
+            }
         }
-        files.commit();
     }
 
-    @AfterEach
-    void close() throws IOException {
-        files.close();
+    /** A step in capitals reaches the volume in a snapshot instead of the log. The history is kept up to "k". */
+    @ParameterizedTest
+    @CsvSource({"K x, k, k", "a K x, a k, a k", "k x Y z, k x y, k", "K X, k x, k"})
+    void aCrashAtAnyStepLeavesAPrefixOfTheOldHistoryOrTheNewOne(String steps, String prefix, String kept)
+            throws Exception {
+        Volume volume = new Volume(directory);
+        for (String name : steps.split(" ")) {
+            Request request = volume.create("/" + name.toLowerCase(), 0);
+            boolean isLogged = Character.isLowerCase(name.charAt(0));
+            volume.apply(isLogged ? volume.log(request) : request);
+            if (!isLogged) volume.saveSnapshot();
+        }
+        long keptZxid = Volume.zxid(1, kept.split(" ").length);
+        Truncation truncation = reconnect(volume, keptZxid);
+        volume.receiveSnapshot(keptZxid, kept.split(" "));
+        assertEquals(prefix, volume.load());
+        volume.saveSnapshot();
+        assertEquals(prefix, volume.load());
+        truncation.finish(() -> assertEquals(kept, volume.load(), "when the epoch is written"));
+        volume.lastZxid = Volume.zxid(2, 0);
+        volume.commit("/new");
+        assertEquals(kept + " new", volume.load());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no, 9, 2", "yes, 1, 1"})
+    void keepsWhatIsCommittedOrOfTheLeadersOwnEpoch(String answer, long leaderEpoch, int questions) throws Exception {
+        Volume volume = new Volume(directory);
+        volume.supervise(answer);
+        volume.leaderEpoch = leaderEpoch;
+        long keptZxid = volume.commit("/a");
+        volume.commit("/b");
+        for (int attempt = 0; attempt < 2; attempt++)
+            reconnect(volume, keptZxid).cutLog();
+        assertEquals("a b", volume.load());
+        assertEquals(questions, volume.questions.toString().lines().count());
     }
 
     @Test
-    void cutsTheLogOnceTheSnapshotHasArrived() throws IOException {
-        reconnect(2, true);
-        assertEquals(5, listLogged().size());
-        truncation.cutLog();
-        assertEquals(List.of(KEPT - 1, KEPT), listLogged());
-    }
-
-    @Test
-    void keepsWhatTheSupervisorKnowsToBeCommitted() throws IOException {
-        reconnect(2, false);
-        truncation.cutLog();
-        assertEquals(5, listLogged().size());
-    }
-
-    @Test
-    void keepsTransactionsOfTheLeadersOwnEpochAndAsksOnlyOnce() {
-        reconnect(1, true);
-        assertFalse(truncation.needsSnapshot());
-        truncation.request(KEPT, LAST, 1, () -> {
-            throw new AssertionError("the supervisor was asked again");
-        });
-    }
-
-    @Test
-    void getsOneAttemptWithTheSameLeader() {
-        reconnect(2, true);
-        assertTrue(truncation.needsSnapshot());
+    void getsOneAttemptWithTheSameLeader() throws IOException {
+        Truncation truncation = reconnect(new Volume(directory), 0);
         assertThrows(IOException.class, truncation::acceptEpoch);
         truncation.recordDisconnect();
         assertFalse(truncation.needsSnapshot());
@@ -85,36 +86,14 @@ class TruncationTest {
 
     @Test
     void setsSnapshotsWithDiscardedWritesAsideOnlyWhenTheyAreNoLongerNeeded() throws IOException {
-        for (long zxid : List.of(KEPT, LAST, 0x200000001L)) {
-            DataTree tree = new DataTree();
-            tree.lastProcessedZxid = zxid;
-            files.save(tree, new ConcurrentHashMap<>(), true);
+        Volume volume = new Volume(directory);
+        for (long zxid : List.of(0x100000002L, 0x100000005L, 0x200000000L, 0x200000001L)) {
+            volume.database.setlastProcessedZxid(zxid);
+            volume.saveSnapshot();
         }
-        reconnect(2, true);
-        truncation.finish(() -> assertTrue(listSnapshots().contains("snapshot.100000005")));
-        assertEquals(
-                List.of("discarded.snapshot.100000005", "snapshot.100000002", "snapshot.200000001"), listSnapshots());
-    }
-
-    private void reconnect(long leaderEpoch, boolean isAllowed) {
-        truncation.request(KEPT, LAST, leaderEpoch, () -> isAllowed);
-        truncation.recordDisconnect();
-    }
-
-    private List<String> listSnapshots() {
-        return Stream.of(files.getSnapDir().list())
-                .filter(name -> name.contains("snapshot"))
-                .sorted()
-                .toList();
-    }
-
-    private List<Long> listLogged() throws IOException {
-        List<Long> zxids = new ArrayList<>();
-        try (TxnIterator log = files.readTxnLog(0)) {
-            do {
-                zxids.add(log.getHeader().getZxid());
-            } while (log.next());
-        }
-        return zxids;
+        File snapshots = volume.files.getSnapDir();
+        reconnect(volume, 0x100000002L).finish(() -> assertTrue(new File(snapshots, "snapshot.100000005").exists()));
+        assertArrayEquals(
+                new String[] {"discarded.snapshot.100000005"}, snapshots.list((_, name) -> name.startsWith("d")));
     }
 }

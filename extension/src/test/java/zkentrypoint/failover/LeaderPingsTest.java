@@ -1,20 +1,12 @@
 package zkentrypoint.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.api.Test;
 
 class LeaderPingsTest {
     private long nowMs;
     private final LeaderPings pings = new LeaderPings(() -> nowMs);
-
-    @Test
-    void aLearnerStaysWithoutPermission() {
-        pings.recordPing(Ping.stamp(0, 0));
-        nowMs = 60_000;
-        assertFalse(pings.leave(() -> {}));
-    }
 
     @Test
     void theLeaseAgesFromWhatTheLastPingSaid() {

@@ -76,6 +76,16 @@ class LedgerTest {
     }
 
     @Test
+    void aWaitingRequestIsChargedOnceHoweverOftenItAsks() {
+        open(() -> {}).admit(1, 0, 20 * MIB);
+        Ledger ledger = open(() -> {});
+        assertFalse(ledger.admit(1, MIB, MIB));
+        List<Long> totals = listTotals();
+        assertFalse(ledger.admit(1, MIB, MIB));
+        assertEquals(totals, listTotals());
+    }
+
+    @Test
     void aReplyCountsUntilItsLastByteIsSent() {
         Ledger ledger = open(() -> {});
         ledger.recordQueued(Flow.EVENT_XID, 1_000_000, null);
