@@ -81,7 +81,7 @@ jobs:
           mv build/zk-entrypoint "$NAME"
           mv build/THIRD-PARTY-NOTICES.txt "$NAME.THIRD-PARTY-NOTICES.txt"
           sha256sum "$NAME" >"$NAME.sha256"
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: binary-${{ matrix.arch }}
           path: zk-entrypoint-linux-*
@@ -104,7 +104,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 26
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-image
@@ -116,7 +116,7 @@ jobs:
           for variant in plain root; do
             docker tag "$IMAGE:$VERSION-$ARCH-$variant" "$IMAGE:$VERSION-$variant-$ARCH"
           done
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none # The backup image gets kubectl and rclone from conda-forge.
       - run: scripts/build-image --engine docker --target backup --tag "$IMAGE:$VERSION-backup-$ARCH"
@@ -125,7 +125,7 @@ jobs:
           docker run --rm "$IMAGE:$VERSION-$ARCH" cat /usr/share/sbom/zk-entrypoint.cdx.json >"sbom-$ARCH.cdx.json"
           docker run --rm "$IMAGE:$VERSION-backup-$ARCH" cat /usr/share/sbom/zk-entrypoint.cdx.json >"sbom-backup-$ARCH.cdx.json"
           docker save --output "images-$ARCH.tar" "$IMAGE:$VERSION"{,-plain,-root,-backup}"-$ARCH"
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: image-${{ matrix.arch }}
           path: |
@@ -144,7 +144,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       - run: npm ci
@@ -170,7 +170,7 @@ jobs:
           npm install --prefix "$RUNNER_TEMP/installed" "./out/zk-entrypoint-$VERSION.tgz"
           "$RUNNER_TEMP/installed/node_modules/.bin/zk-entrypoint" render
           "$RUNNER_TEMP/installed/node_modules/.bin/kubectl-zk" version --client
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: package
           path: out/*
@@ -189,10 +189,10 @@ jobs:
     env:
       VERSION: ${{ needs.version.outputs.version }}
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           merge-multiple: true
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+      - uses: sigstore/cosign-installer@881c63bd87e38389154debd8331404ce7ca8a3ab # v4.1.4
       - run: for arch in amd64 arm64; do docker load --input "images-$arch.tar"; done
       - run: docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
         env:
@@ -207,7 +207,7 @@ jobs:
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-path: |
             zk-entrypoint-linux-amd64
@@ -246,7 +246,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 26
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: package
       - run: npm install --global npm@11

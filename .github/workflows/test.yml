@@ -36,13 +36,14 @@ jobs:
         with:
           distribution: temurin
           java-version: 25 # The image runs this version, which Debian 12 lacks.
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - run: sh .github/install-maven.sh
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-test
@@ -59,7 +60,13 @@ jobs:
       fail-fast: false
       matrix:
         run:
-          - test:versions
+          # All versions in one job would exceed its time limit. The list is that of scripts/lib/common.sh.
+          - test:versions -- 3.4.13
+          - test:versions -- 3.8.0
+          - test:versions -- 3.8
+          - test:versions -- 3.9.3
+          - test:versions -- 3.9
+          - test:versions -- 3.10
           - test:container
           - test:long
           - torture -- --faults 300
@@ -85,13 +92,14 @@ jobs:
         with:
           distribution: temurin
           java-version: 25 # The image runs this version, which Debian 12 lacks.
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - run: sh .github/install-maven.sh
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-long-${{ strategy.job-index }}

@@ -57,6 +57,13 @@ it.each(['test', 'cluster'])('a release and a manual run include the long tests 
   expect(read(name)).toContain("if: github.event_name == 'schedule' || inputs.long");
 });
 
+it('each supported ZooKeeper version has a job of its own', () => {
+  const script = readFileSync(join(DIRECTORY, '../../scripts/lib/common.sh'), 'utf8');
+  const read = (name: string) => new RegExp(`^${name}="?([^"\n]+)`, 'm').exec(script)?.[1] ?? '';
+  const jobs = readFileSync(join(DIRECTORY, 'test.yml'), 'utf8').match(/(?<=test:versions -- ).+/g);
+  expect(jobs?.join(' ')).toBe(read('releases').replace('$default_release', read('default_release')));
+});
+
 it('no harness reads the switch for long tests, because `scripts/test --long` looks for it in test files', () => {
   const tests = join(import.meta.dirname, '../..');
   const readers = readdirSync(tests, { recursive: true, encoding: 'utf8' })
