@@ -65,12 +65,18 @@ function collectFailures(
 function runJUnit(tests: readonly string[]): string[] {
   const classes = tests.map((test) => basename(test, '.java')).join();
   const flags = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${repositoryDir}/.cache/maven`];
-  const { status, stdout, error } = spawnSync('mvn', [...flags, '-DskipAnalysis', `-Dtest=${classes}`, 'test'], {
-    cwd: join(repositoryCopyDir, 'extension'),
-    encoding: 'utf8',
-  });
+  const { status, stdout, error } = spawnSync(
+    'mvn',
+    [...flags, '-DskipAnalysis', `-Dtest=${classes}`, 'test'],
+    {
+      cwd: join(repositoryCopyDir, 'extension'),
+      encoding: 'utf8',
+    },
+  );
   if (status === 0) return [];
-  return [/Tests run: \d+, Failures: [1-9]/.test(stdout) ? `AssertionError: ${stdout}` : (error?.message ?? stdout)];
+  return [
+    /Tests run: \d+, Failures: [1-9]/.test(stdout) ? `AssertionError: ${stdout}` : (error?.message ?? stdout),
+  ];
 }
 
 function runVitest(tests: readonly string[], title: string | undefined): string[] {

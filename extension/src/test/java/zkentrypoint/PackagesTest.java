@@ -17,6 +17,7 @@ class PackagesTest {
             "zkentrypoint",
             "zkentrypoint.server",
             "zkentrypoint.top",
+            "zkentrypoint.metrics",
             "org.apache.zookeeper.server",
             "zkentrypoint.setup",
             "zkentrypoint.tls",
