@@ -15,9 +15,12 @@
 {{- range $port, $_ := include "zk-entrypoint.clientSources" . | fromJson }}
 {{- $_ := set $ports $port (int (get $values.containerPorts $port)) }}
 {{- end }}
-{{- $withoutRanges := list
-  (and (eq $values.service.type "LoadBalancer") (not $values.service.loadBalancerSourceRanges) $name)
-  (and (eq (include "zk-entrypoint.memberServiceType" .) "LoadBalancer") (eq (include "zk-entrypoint.memberSourceRanges" .) "[]") (print $name "-0")) }}
+{{- $loadBalancers := list }}
+{{- range include (print .Template.BasePath "/services.yaml") . | splitList "\n---\n" }}
+{{- if eq (dig "spec" "type" "" (fromYaml .)) "LoadBalancer" }}
+{{- $loadBalancers = append $loadBalancers (fromYaml .) }}
+{{- end }}
+{{- end }}
 {{- $caSteps := list }}
 {{- range $side, $step := include "zk-entrypoint.caSteps" . | fromJson }}
 {{- $caSteps = append $caSteps (print $side "=" $step) }}
@@ -40,7 +43,7 @@
     "labels" (include "zk-entrypoint.renderValue" (dict "root" . "value" $values.commonLabels) | fromYaml)
     "existingSecret" $values.auth.quorum.existingSecret "user" $values.auth.quorum.user)
   "network" (dict
-    "allowExternal" (toString $values.networkPolicy.allowExternal) "ports" $ports "loadBalancersWithoutRanges" (compact $withoutRanges)
+    "allowExternal" (toString $values.networkPolicy.allowExternal) "ports" $ports "loadBalancers" $loadBalancers
     "ingress" (empty $values.networkPolicy.enabled | ternary nil (include "zk-entrypoint.ingressRules" . | fromYamlArray)))
   "storage" (dict
     "enabled" $values.persistence.enabled "existingClaim" $values.persistence.existingClaim "hasLogVolume" $values.persistence.dataLogDir.enabled)

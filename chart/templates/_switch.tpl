@@ -140,7 +140,7 @@ the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed
 {{- end }}
   1. {{ if .hasProblems }}Correct the values above{{ if $missing }}, and add{{ end }}{{ else }}Add{{ end }}
 {{- if $missing }} these values, which the running members need:
-{{ toYaml $nested | replace "allowExternal: true" "allowExternal: true # or `namespace`, if no other namespace has clients" | nindent 7 }}
+{{ toYaml $nested | replace "allowExternal: true" "allowExternal: true # admits every namespace; to admit fewer, use `namespace` or `false`" | nindent 7 }}
 {{ else }}.
 {{- end }}
   2. Make sure that the nodes can pull {{ include "zk-entrypoint.image" .root }}, or set {{ include "zk-entrypoint.valuePrefix" .root }}image.registry.

@@ -118,7 +118,7 @@ export async function collectSettingSources(
   };
   return {
     sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
-    findings: [...findings, ...findUnusedConfig({ variables, readText, inspector })].map(
+    findings: [...findings, ...findUnusedConfig({ variables, readText, inspector }, image?.id)].map(
       ({ code, ...message }) => createFinding(code, message),
     ),
     image,

@@ -204,11 +204,13 @@ export const bitnami: ImageProfile = {
   },
 };
 
+export const SAMPLE_PATHS = ['conf', 'conf.default'].map(
+  (name) => `/opt/bitnami/zookeeper/${name}/zoo_sample.cfg`,
+);
+
 /** Returns the keys that the user has added to the file from which Bitnami's image generates zoo.cfg. */
 export function readSampleKeys(readText: TranslationInput['readText']): Assignment[] {
   const overwrittenKeys = ['dataDir', ...Object.values(bitnami.rules)];
-  const [text = ''] = ['conf', 'conf.default']
-    .map((directory) => readText(`/opt/bitnami/zookeeper/${directory}/zoo_sample.cfg`))
-    .flatMap((file) => (file.ok ? file.text : []));
+  const [text = ''] = SAMPLE_PATHS.map(readText).flatMap((file) => (file.ok ? file.text : []));
   return parseJavaProperties(text).filter(([key]) => key !== '' && !overwrittenKeys.includes(key));
 }

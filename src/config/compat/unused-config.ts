@@ -1,14 +1,14 @@
 /** Reports the user's files that another image has read, and that zk-entrypoint cannot apply. */
+import { SAMPLE_PATHS } from './bitnami.ts';
 import { CONFLUENT_TEMPLATE_PATH } from './confluent-template.ts';
-import type { CompatFinding, TranslationInput } from './image-profile.ts';
+import type { CompatFinding, ImageProfile, TranslationInput } from './image-profile.ts';
 import { findMountedConfigPath, listConfigDirs } from './mounted-zoo-cfg.ts';
 
 type Input = Pick<TranslationInput, 'variables' | 'readText' | 'inspector'>;
 
 /** The scripts with which the other images generate their configuration. A replacement can have any rule. */
 const GENERATOR_PATHS = [
-  '/etc/confluent/docker/configure',
-  '/etc/confluent/docker/launch',
+  ...['configure', 'launch', 'ensure', 'bash-config'].map((name) => `/etc/confluent/docker/${name}`),
   '/opt/bitnami/scripts/libzookeeper.sh',
   '/opt/bitnami/scripts/zookeeper-env.sh',
 ];
@@ -22,11 +22,15 @@ const JAVA_SECURITY_PATHS = ['/opt/java/openjdk', '/opt/bitnami/java'].flatMap((
 /** The container's command may run one of these scripts here too. */
 const ENTRYPOINT_PATHS = [
   '/docker-entrypoint.sh',
-  ...['run', 'ensure', 'bash-config'].map((name) => `/etc/confluent/docker/${name}`),
+  '/etc/confluent/docker/run',
   ...['entrypoint', 'setup', 'run'].map((name) => `/opt/bitnami/scripts/zookeeper/${name}.sh`),
 ];
 
-export function findUnusedConfig(input: Input): CompatFinding[] {
+/** Matches the command line of PID 1 if the container's command starts the server directly, and so runs none of those scripts. */
+const DIRECT_START_PATTERN = /^tini\0--\0(zk-entrypoint\0start|zkServer\.sh)\0/;
+
+/** `image` is the one whose variables were translated, if any. */
+export function findUnusedConfig(input: Input, image: ImageProfile['id'] | undefined): CompatFinding[] {
   const { variables, readText, inspector } = input;
   const isOwnScript = (path: string) => {
     const file = readText(path);
@@ -53,13 +57,19 @@ export function findUnusedConfig(input: Input): CompatFinding[] {
       (path) =>
         readText(path).ok && !['JVMFLAGS', 'SERVER_JVMFLAGS'].some((name) => variables[name]?.includes(path)),
     );
+  const command = readText('/proc/1/cmdline');
+  const skipsEntrypoint = command.ok && DIRECT_START_PATTERN.test(command.text);
+  const templatePaths = hasZooCfg ? [CONFLUENT_TEMPLATE_PATH] : image === 'bitnami' ? [] : SAMPLE_PATHS;
   return [
-    ...report([...(hasZooCfg ? [CONFLUENT_TEMPLATE_PATH] : []), ...GENERATOR_PATHS, ...javaPaths], {
-      code: 'ZK-DIALECT-014',
-      problem: 'the file is not used, and it may restrict access',
-      remedy: 'move your changes to ZK_EXTRA_CONFIG or JVMFLAGS, and remove the file',
-    }),
-    ...report(ENTRYPOINT_PATHS, {
+    ...report(
+      [...templatePaths, ...GENERATOR_PATHS, ...javaPaths, ...(skipsEntrypoint ? ENTRYPOINT_PATHS : [])],
+      {
+        code: 'ZK-DIALECT-014',
+        problem: 'the file is not used, and it may restrict access',
+        remedy: 'move your changes to ZK_EXTRA_CONFIG or JVMFLAGS, and remove the file',
+      },
+    ),
+    ...report(skipsEntrypoint ? [] : ENTRYPOINT_PATHS, {
       code: 'ZK-DIALECT-011',
       problem:
         "the script runs only if the container's command names it; otherwise its settings are lost, including access rules",

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describeErrno } from '../../platform/errors.ts';
 import { findAccount, isRoot } from '../../platform/process/accounts.ts';
 import { getBaseExecaOptions } from '../../platform/process/subprocess.ts';
@@ -23,16 +23,25 @@ const SHELL_VARIABLES = ['_', 'SHLVL', 'PWD', 'OLDPWD'];
 
 /**
  * Matches the errors that show that a script lacks something here, which it may have had in the old image. Bash goes on
- * after them, so the server could start without a flag that protects it. An empty line with CRLF is not a command.
+ * after them, so the server could start without a flag that protects it. An empty line with CRLF and a missing locale do not count.
  */
 const MISSING_INPUT_PATTERN =
-  /^(?:.*: (line \d+): )?.*(?<!\$'\\r'): (command not found|No such file or directory|Permission denied)$/m;
+  /^(?!.*setlocale)(?:.*: (line \d+): )?.*(?<!\$'\\r'): (command not found|No such file or directory|Permission denied)$/m;
 
 /** Lets bash source the scripts as the server's user, and returns the variables that they have changed. */
 export async function sourceScripts({ paths, variables, user }: ScriptRequest): Promise<ScriptResult> {
   const account = isRoot() ? findAccount(user) : {};
   if (account === undefined) return { problem: `the user "${user}" does not exist` };
-  const env: Variables = { ...variables, ZOOCFGDIR: dirname(paths[0] ?? ''), LC_ALL: 'C' };
+  // bin/zkEnv.sh sets these before it sources the scripts.
+  const ZOOCFGDIR = dirname(paths[0] ?? '');
+  const ZOOKEEPER_PREFIX = dirname(ZOOCFGDIR);
+  const env: Variables = {
+    ZOOKEEPER_PREFIX,
+    ZOOBINDIR: join(ZOOKEEPER_PREFIX, 'bin'),
+    ...variables,
+    ZOOCFGDIR,
+    LC_ALL: 'C',
+  };
   const result = await runBash(paths, { env, ...account });
   if ('problem' in result) return result;
   const assignments = result.stdout.split('\0').slice(0, -2);

@@ -35,7 +35,8 @@ export const ChartDeclarationSchema = v.object({
     ingress: v.nullable(v.array(v.unknown())),
     /** The container ports that clients may use, and the health port. */
     ports: v.record(v.string(), v.number()),
-    loadBalancersWithoutRanges: v.array(v.string()),
+    /** The Services of that type. */
+    loadBalancers: v.array(v.unknown()),
   }),
   /** The values that decide which volumes the members have. */
   storage: v.object({ enabled: v.boolean(), existingClaim: v.string(), hasLogVolume: v.boolean() }),

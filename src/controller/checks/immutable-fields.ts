@@ -1,9 +1,9 @@
 /** Helm applies a StatefulSet after most other objects, so an upgrade that the API server rejects has already changed those. */
 import { parseMemoryQuantity } from '../../manifest/objects/yaml-value.ts';
-import { getName, type StatefulSet } from '../../operations/cluster/resources.ts';
+import { getName, type Pod, type StatefulSet } from '../../operations/cluster/resources.ts';
 import { isObject, parseJson } from '../../util/json.ts';
 import { type ChartDeclaration, KEEP_VALUES, NAME_LABEL } from './declaration.ts';
-import type { Observed } from './running.ts';
+import { listOwnClaims, type Observed } from './running.ts';
 
 const RECORD_ANNOTATION = 'zk-entrypoint/immutable-values';
 const CLAIM_PATHS: Readonly<Record<string, string>> = {
@@ -14,19 +14,33 @@ const CLAIM_PATHS: Readonly<Record<string, string>> = {
 /** Values by their path. */
 type Values = Readonly<Record<string, unknown>>;
 
-/** Returns the values that would give the members the volumes that they have, where the wanted ones do not. */
-function findVolumeValues({ storage }: ChartDeclaration, { spec }: StatefulSet): Values {
-  const claims = spec.volumeClaimTemplates.map(getName);
+/**
+ * Returns the values that would give the members the volumes that they have, where the wanted ones do not. `claims` are the
+ * volumes for which each member has a PVC of its own.
+ */
+function findVolumeValues(
+  { storage }: ChartDeclaration,
+  claims: readonly string[],
+  { volumes }: Pod['spec'],
+): Values {
   const wantsClaims = storage.enabled && storage.existingClaim === '';
   if (!claims.includes('data')) {
-    const claim = spec.template.spec.volumes.find(({ name }) => name === 'data')?.persistentVolumeClaim;
-    if (!wantsClaims) return {};
-    return claim ? { 'persistence.existingClaim': claim.claimName } : { 'persistence.enabled': false };
+    const claim = volumes.find(({ name }) => name === 'data')?.persistentVolumeClaim;
+    if (claim === undefined) return wantsClaims ? { 'persistence.enabled': false } : {};
+    if (!storage.enabled) return { 'persistence.enabled': true };
+    return wantsClaims ? { 'persistence.existingClaim': claim.claimName } : {};
   }
   if (!storage.enabled) return { 'persistence.enabled': true };
   if (!wantsClaims) return { 'persistence.existingClaim': '' };
   const hasLogVolume = claims.includes('data-log');
   return hasLogVolume === storage.hasLogVolume ? {} : { 'persistence.dataLogDir.enabled': hasLogVolume };
+}
+
+/** Without a StatefulSet, every field can change, but the members still must not lose a PVC. */
+function findOrphanValues(wanted: ChartDeclaration, pod: Pod | undefined): Values {
+  const data = pod?.spec.volumes.find(({ name }) => name === 'data')?.persistentVolumeClaim;
+  if (pod === undefined || data === undefined || data.claimName === wanted.storage.existingClaim) return {};
+  return findVolumeValues(wanted, listOwnClaims(pod), pod.spec);
 }
 
 /** Returns the values that the immutable fields stand for. */
@@ -107,19 +121,30 @@ function describeSteps(set: StatefulSet, paths: string): string {
 
 export function checkImmutableFields(wanted: ChartDeclaration, { running }: Observed): string[] {
   if (running?.name !== wanted.name) return [];
-  const staying = running.sets.filter((set) => set === running.voters || wanted.observers > 0);
-  return staying.flatMap((set) => {
-    const volumeValues = findVolumeValues(wanted, set);
-    const changesVolumes = Object.keys(volumeValues).length > 0;
-    const kept = Object.entries(changesVolumes ? volumeValues : findFieldValues(wanted, set));
-    if (kept.length === 0) return [];
-    const paths = kept.map(([path]) => path).join(', ');
-    return [
-      `${paths} would change immutable fields of the StatefulSet ${getName(set)}. To leave them as they are, ${KEEP_VALUES}, or set:`,
-      ...kept.map(([path, value]) => `    ${wanted.valuePrefix}${path}: ${JSON.stringify(value)}`),
-      changesVolumes
-        ? "  The members' data would not move to the other volumes. To change them, take a backup, and restore it into a new release (docs/backup.md)."
-        : describeSteps(set, paths),
-    ].join('\n');
-  });
+  const describe = (values: Values, effect: string, describeWayOn: (paths: string) => string): string[] => {
+    const paths = Object.keys(values).join(', ');
+    const lines = Object.entries(values).map(
+      ([path, value]) => `    ${wanted.valuePrefix}${path}: ${JSON.stringify(value)}`,
+    );
+    const problem = `${paths} would change ${effect}. To leave them as they are, ${KEEP_VALUES}, or set:`;
+    return paths === '' ? [] : [[problem, ...lines, describeWayOn(paths)].join('\n')];
+  };
+  const { voters, sets, pods } = running;
+  const volumeValues = voters
+    ? findVolumeValues(wanted, voters.spec.volumeClaimTemplates.map(getName), voters.spec.template.spec)
+    : findOrphanValues(wanted, pods[0]);
+  const volumeProblems = describe(
+    volumeValues,
+    "the members' volumes",
+    () =>
+      '  The data would not move to the other volumes. To change them, take a backup, and restore it into a new release (docs/backup.md).',
+  );
+  if (volumeProblems.length > 0) return volumeProblems;
+  return sets
+    .filter((set) => set === voters || wanted.observers > 0)
+    .flatMap((set) =>
+      describe(findFieldValues(wanted, set), `immutable fields of the StatefulSet ${getName(set)}`, (paths) =>
+        describeSteps(set, paths),
+      ),
+    );
 }

@@ -1,7 +1,7 @@
 /** Refuses names and labels with which the members would lose their volumes, or get another ensemble's clients. */
 import { getName } from '../../operations/cluster/resources.ts';
 import { type ChartDeclaration, getReleaseLabels, KEEP_VALUES, NAME_LABEL } from './declaration.ts';
-import type { Observed } from './running.ts';
+import { listOwnClaims, type Observed } from './running.ts';
 
 export function checkRename(
   { name, storage, valuePrefix }: ChartDeclaration,
@@ -10,9 +10,7 @@ export function checkRename(
   if (running === undefined || running.name === name) return [];
   const hadClaims = running.voters
     ? running.voters.spec.volumeClaimTemplates.length > 0
-    : running.pods.some((pod) =>
-        pod.spec.volumes.some((volume) => volume.persistentVolumeClaim?.claimName === `data-${getName(pod)}`),
-      );
+    : running.pods.some((pod) => listOwnClaims(pod).length > 0);
   if (!hadClaims && (!storage.enabled || storage.existingClaim !== '')) return [];
   const { namespace } = (running.voters ?? running.pods[0])?.metadata ?? {};
   const objects = running.voters

@@ -1,5 +1,6 @@
 /** Compares whom the NetworkPolicies admit to the members' ports, before and after an upgrade. */
 
+import { findRestriction } from '../../manifest/access/load-balancers.ts';
 import { matchesSelector } from '../../manifest/objects/objects.ts';
 import {
   countAt,
@@ -110,11 +111,11 @@ function opens({ before, after }: PortChange): boolean {
   return after.ownNamespace > before.ownNamespace || after.elsewhere > before.elsewhere;
 }
 
-export type NetworkLimit = 'clientSources' | 'healthSources' | 'sourceRanges';
+export type NetworkLimit = 'clientSources' | 'healthSources' | 'loadBalancerSources';
 
 /** Lists the limits on who may connect that an upgrade drops, although no value asks for that. */
 export function listDroppedLimits(wanted: ChartDeclaration, observed: Observed): NetworkLimit[] {
-  const { allowExternal, loadBalancersWithoutRanges } = wanted.network;
+  const { allowExternal, loadBalancers } = wanted.network;
   const opened = listChanges(wanted, observed).filter(opens);
   const policy = observed.networkpolicies.find((each) => getName(each) === observed.running?.name);
   // With `auto`, a port opens when it begins to require credentials, or gets a load balancer. That drops nothing.
@@ -128,11 +129,11 @@ export function listDroppedLimits(wanted: ChartDeclaration, observed: Observed):
       allowExternal === 'auto' &&
       opened.some((change) => change.port.name !== 'health' && isListed(change) && isLimited(change)),
     healthSources: opened.some(({ port, after }) => port.name === 'health' && after.elsewhere === Share.all),
-    sourceRanges: observed.services.some(
-      (service) =>
-        loadBalancersWithoutRanges.includes(getName(service)) &&
-        service.spec.loadBalancerSourceRanges.some((range) => !range.endsWith('/0')),
-    ),
+    loadBalancerSources: observed.services.some((service) => {
+      const next = loadBalancers.find((each) => stringAt(each, 'metadata', 'name') === getName(service));
+      const wasRestricted = service.spec.type === 'LoadBalancer' && findRestriction(service) !== undefined;
+      return wasRestricted && next !== undefined && findRestriction(next) === undefined;
+    }),
   };
   return (Object.keys(limits) as NetworkLimit[]).filter((key) => limits[key]);
 }

@@ -19,7 +19,10 @@ const PROTECTIONS: Readonly<Record<Protection, readonly [string, string]>> = {
   quorumLogin: ['SASL between members', 'auth.quorum.enabled'],
   clientSources: ['the limit on which clients may connect', 'networkPolicy.allowExternal'],
   healthSources: ['the limit on who may reach the health port', 'networkPolicy.healthFrom'],
-  sourceRanges: ['the source ranges of a load balancer', 'service.loadBalancerSourceRanges'],
+  loadBalancerSources: [
+    'the source ranges or the annotation that restricts a load balancer',
+    'service.loadBalancerSourceRanges',
+  ],
 };
 
 function listDropped(wanted: ChartDeclaration, observed: Observed): Protection[] {

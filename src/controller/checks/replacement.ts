@@ -32,8 +32,7 @@ export function checkHandover(wanted: ChartDeclaration, { running }: Observed): 
     ];
   if (voters === undefined) return [];
   const wasManaged = Boolean(describeDeclaration(name, sets).checksums.voters);
-  const { type, rollingUpdate } = voters.spec.updateStrategy;
-  if (isManaged && !wasManaged && holdsPodsBack(updateStrategy) && holdsPodsBack({ type, ...rollingUpdate }))
+  if (isManaged && !wasManaged && holdsPodsBack(updateStrategy))
     return [
       `${valuePrefix}updateStrategy keeps Kubernetes from replacing pods of ${name}, but the controller of managed upgrades would replace them all.
   To keep that strategy, set ${value}=false. To use the controller, remove ${valuePrefix}updateStrategy.`,

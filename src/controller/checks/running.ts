@@ -95,3 +95,12 @@ export function readVariables(
     ...Object.fromEntries((container?.env ?? []).map((entry) => [entry.name, String(entry['value'] ?? '')])),
   };
 }
+
+/** Lists the volumes of a pod that come from the claim templates of its StatefulSet. */
+export function listOwnClaims(pod: Pod): string[] {
+  return pod.spec.volumes
+    .filter(
+      ({ name, persistentVolumeClaim }) => persistentVolumeClaim?.claimName === `${name}-${getName(pod)}`,
+    )
+    .map(({ name }) => name);
+}

@@ -18,7 +18,6 @@ function readExtraConfig(variables: Variables): { key: string; value: string }[]
   return [...lines].map(([, key = '', value = '']) => ({ key, value: value.trim() }));
 }
 
-/** For the variables of Bitnami's image. */
 function isOn(text = ''): boolean {
   return /^(yes|true|1)$/i.test(text);
 }
@@ -35,9 +34,12 @@ export function listClientProtections(variables: Variables, hidesPlaintextPort: 
   const hasTls = mode === 'tls' || mode === 'both' || hasKeyStore;
   const certificates = [variables['ZK_CLIENT_CERTIFICATES'], config.get('ssl.clientAuth')];
   const hasUsers = hasAny(variables, 'ZK_CLIENT_USERS', 'ZK_KERBEROS_KEYTAB');
+  const isEnforced = ['sessionRequireClientSASLAuth', 'enforce.auth.enabled'].some((key) =>
+    isOn(config.get(key)),
+  );
   const login =
     variables['ZK_CLIENT_LOGIN'] ??
-    (hasUsers ? 'require' : isOn(variables['ZOO_ENABLE_AUTH']) ? 'accept' : 'off');
+    (hasUsers || isEnforced ? 'require' : isOn(variables['ZOO_ENABLE_AUTH']) ? 'accept' : 'off');
   const protections: Record<ClientProtection, boolean> = {
     clientTls: hasTls,
     clientCertificate: hasTls && [...certificates, variables['ZOO_TLS_CLIENT_AUTH']].includes('need'),

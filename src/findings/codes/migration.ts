@@ -62,7 +62,7 @@ export const migrationCodes = {
     severity: 'error',
     title: 'An access rule of the previous image would be lost',
     cause:
-      "The previous image applied a file that zk-entrypoint cannot apply, and that can restrict access. It replaces one of that image's configuration scripts or Java security files, or it is a template of Confluent's image that does more than set keys from text, variables and simple conditions.",
+      "The previous image applied a file that zk-entrypoint cannot apply, and that can restrict access. It replaces one of that image's scripts or Java security files, is a `zoo_sample.cfg` without a variable of Bitnami's image, or it is a template of Confluent's image that does more than set keys from text, variables and simple conditions.",
     fix: 'Move `zoo.cfg` lines to `ZK_EXTRA_CONFIG`, and JVM flags to `JVMFLAGS`. Then remove the file.',
   },
 } satisfies CodeDefinitions;

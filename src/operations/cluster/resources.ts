@@ -201,6 +201,8 @@ const ResourceSchema = v.variant('kind', [
     kind: v.literal('Service'),
     metadata,
     spec: v.object({
+      type: text,
+      loadBalancerClass: v.optional(v.string()),
       selector: textMap,
       ports: list(v.object({ targetPort: v.optional(v.unknown()) })),
       loadBalancerSourceRanges: list(v.string()),

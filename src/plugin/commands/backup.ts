@@ -58,11 +58,11 @@ async function downloadFromQuorum(session: Session, ensemble: Ensemble, flags: B
 
 const STATUS_TIMEOUT_MS = 20_000;
 const StatusOutputSchema = v.object({
-  members: v.array(v.object({ serves: v.boolean() })),
+  members: v.array(v.object({ name: v.string(), serves: v.boolean() })),
   quorum: v.object({ exists: v.boolean() }),
 });
 
-/** If the given pod reaches no serving member, returns another pod that sees a quorum. */
+/** If the given pod reaches no serving member, returns another pod that serves in a quorum. */
 async function findQuorumWithout(
   session: Session,
   ensemble: Ensemble,
@@ -82,7 +82,13 @@ async function findQuorumWithout(
   if (others.length === 0) return undefined;
   const [own, ...statuses] = await awaitAll([pod, ...others].map(queryStatus));
   if (own?.members.some(({ serves }) => serves)) return undefined;
-  return others.find((_, index) => statuses[index]?.quorum.exists);
+  return others.find((other, index) => {
+    const status = statuses[index];
+    return (
+      status?.quorum.exists &&
+      status.members.some(({ name, serves }) => serves && name.split('.')[0] === other)
+    );
+  });
 }
 
 async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {

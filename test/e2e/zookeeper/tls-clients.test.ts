@@ -1,6 +1,10 @@
 /** Who gets in through the extension's TLS port, compared with ZooKeeper by itself. */
+
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
+import { duplexPair } from 'node:stream';
+import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { CA_EXTENSION } from '../../support/openssl.ts';
 import {
@@ -127,11 +131,21 @@ describe.runIf(hasExtension)('the TLS port', () => {
       ]);
     });
 
-    it('counts and logs nothing for TCP health checks', async () => {
+    it('counts and logs nothing for TCP health checks, or for a client that cancels its handshake', async () => {
       for (let check = 0; check < 20; check += 1) {
         const socket = await openTcp(server.address, '127.0.0.99');
         if (check % 2 === 0) socket.end();
         else socket.resetAndDestroy();
+      }
+      const [clientSide, serverSide] = duplexPair();
+      const client = connect({ socket: clientSide, maxVersion: 'TLSv1.2' });
+      const [hello] = await once(serverSide, 'data');
+      client.destroy();
+      // The alert user_canceled, as a warning and as an error.
+      for (const level of [1, 2]) {
+        const socket = await openTcp(server.address, '127.0.0.99', hello);
+        await once(socket, 'data');
+        await once(socket.end(Buffer.from([21, 3, 3, 0, 2, level, 90])).resume(), 'close');
       }
       expect(await identify(server.address, pki.read('client'))).toBe('CN=client');
       for (const name of ['tls_handshake_rejected', 'tls_handshake_exceeded', 'unsuccessful_handshake'])

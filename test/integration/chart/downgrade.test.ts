@@ -19,6 +19,9 @@ const QUORUM_SASL = {
 };
 const BALANCER = { 'service.type': 'LoadBalancer' };
 const RANGES = { 'service.loadBalancerSourceRanges': ['192.0.2.0/24'] };
+const INTERNAL = {
+  service: { type: 'LoadBalancer', annotations: { 'networking.gke.io/load-balancer-type': 'Internal' } },
+};
 const allow = (value: unknown) => ({ 'networkPolicy.allowExternal': value });
 
 /** Returns the refusal, which must be the same without the StatefulSet. */
@@ -46,6 +49,7 @@ describe.skipIf(HELM_PATH === '')('an upgrade', () => {
     [allow(false), {}, 'networkPolicy.allowExternal'],
     [{ ...SASL, ...allow('namespace') }, SASL, 'networkPolicy.allowExternal'],
     [{ ...BALANCER, ...allow(false) }, BALANCER, 'networkPolicy.allowExternal'],
+    [INTERNAL, BALANCER, 'service.loadBalancerSourceRanges'],
     [{ 'networkPolicy.healthFrom': [] }, {}, 'networkPolicy.healthFrom'],
     [{ ...BALANCER, ...RANGES }, BALANCER, 'service.loadBalancerSourceRanges'],
     [
@@ -75,6 +79,7 @@ describe.skipIf(HELM_PATH === '')('an upgrade', () => {
   it.each<[Values, Values]>([
     [{}, { ...TLS, ...SASL, ...OPTIONAL }],
     [{}, BALANCER],
+    [{ ...BALANCER, ...RANGES }, INTERNAL],
     [{}, allow(false)],
     [allow(false), allow(true)],
     [allow(false), { 'networkPolicy.enabled': false }],

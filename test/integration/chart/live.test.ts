@@ -111,7 +111,7 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
     const { stderr } = await tryRenderChart({}, { chartPath, extraArgs });
     const printed = readSwitchValues(stderr);
     expect(printed).toEqual({ search: { zookeeper: { ...ALWAYS, replicaCount: 1 } } });
-    expect(stderr).toContain('allowExternal: true # or `namespace`');
+    expect(stderr).toContain('allowExternal: true # admits every namespace; to admit fewer, use `namespace`');
     expect(stderr).toMatch(/can pull zk-entrypoint:.*, or set search\.zookeeper\.image\.registry/);
     const { stdout } = await tryRenderChart(printed, { chartPath, extraArgs });
     expect(stdout).toMatch(/helm\.sh\/hook: pre-upgrade/);

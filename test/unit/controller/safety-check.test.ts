@@ -56,6 +56,7 @@ describe.each([
     [{ ZK_CLIENT_LOGIN: 'accept' }, 'auth.client.enabled'],
     [{ ZK_CLIENT_LOGIN: 'require' }, 'auth.client.required'],
     [{ ZK_CLIENT_USERS: '' }, 'auth.client.required'],
+    [{ ZK_EXTRA_CONFIG: 'sessionRequireClientSASLAuth=true' }, 'auth.client.required'],
     [{ ZOO_ENABLE_AUTH: 'yes' }, 'auth.client.enabled'],
     [{ ZK_QUORUM_TLS: 'tls' }, 'tls.quorum.enabled'],
     [{ ZK_EXTRA_CONFIG: 'sslQuorum=true\n' }, 'tls.quorum.enabled'],
@@ -92,9 +93,22 @@ describe.each([
     expect(
       await refuse(change(running([`${POLICY} spec.ingress[1].from`, [{ podSelector: {} }]]))),
     ).toContain('(networkPolicy.healthFrom)');
-    const ranged = change(running([`Service/${NAME} spec.loadBalancerSourceRanges`, ['192.0.2.0/24']]));
-    expect(await refuse(ranged, network({ loadBalancersWithoutRanges: [NAME] }))).toContain('SourceRanges)');
+    const spec = { type: 'LoadBalancer', loadBalancerSourceRanges: ['192.0.2.0/24'] };
+    const ranged = change(running([`Service/${NAME} spec`, spec]));
+    const balancer = (fields: object) =>
+      network({ loadBalancers: [{ metadata: { name: NAME }, spec: fields }] });
+    expect(await refuse(ranged, balancer({}))).toContain('SourceRanges)');
+    expect(await refuse(ranged, balancer(spec))).toBe('');
     expect(await refuse(ranged)).toBe('');
+  });
+
+  it('does not take a volume from the members', async () => {
+    const live = change(
+      running(['StatefulSet spec.volumeClaimTemplates[1]', { metadata: { name: 'data-log' } }]),
+    );
+    expect(await refuse(live)).toContain('persistence.dataLogDir.enabled: true');
+    const storage = { ...DEFAULTS.storage, enabled: false };
+    expect(await refuse(change(running()), { storage })).toContain('persistence.enabled: true');
   });
 
   it('does not rename the members', async () => {
@@ -245,7 +259,7 @@ describe('the fields of the StatefulSet', () => {
     { type: 'OnDelete', partition: 0 },
     { type: 'RollingUpdate', partition: 2 },
   ])('do not hand pods that %j holds back to the controller', async ({ type, partition }) => {
-    const strategy: Change = ['StatefulSet spec.updateStrategy', { type, rollingUpdate: { partition } }];
+    const strategy: Change = ['StatefulSet spec.updateStrategy', { type: 'RollingUpdate' }];
     const unmanaged = running(strategy, [
       'StatefulSet metadata.annotations[zk-entrypoint/checksum]',
       undefined,

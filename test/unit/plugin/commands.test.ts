@@ -514,7 +514,13 @@ describe('backup', () => {
       const archiveOf = (pod: string) => createArchive(pod, pod !== 'zk-0');
       const statusOf = (pod: string) => {
         const serves = exists && (reachesOthers || pod !== 'zk-0');
-        return JSON.stringify({ quorum: { exists: serves }, members: [{ serves: false }, { serves }] });
+        return JSON.stringify({
+          quorum: { exists: serves },
+          members: [
+            { name: 'zk-0.zk', serves: false },
+            { name: 'zk-1.zk', serves },
+          ],
+        });
       };
       cluster.answer = (pod, command) => print(command.includes('status') ? statusOf(pod) : archiveOf(pod));
       expect(await cluster.run(line)).toMatchObject(

@@ -41,6 +41,7 @@ it('the manual brings back the retained volumes of a deleted namespace', { timeo
     .map((line) => line.replace(/ .*/, ''));
   expect(released.toSorted()).toEqual(volumes.toSorted());
   await namespace.shell(remove);
+  await namespace.kubectl('delete', 'pvc', 'zk-backup');
   for (const volume of released) await namespace.shell(free.replace('VOLUME', volume));
 
   expect(await install()).toEqual(volumes);

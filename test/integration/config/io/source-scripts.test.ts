@@ -45,6 +45,8 @@ it.each<[script: string, Variables, flags: string]>([
   ['JVMFLAGS="-Da=1"\r\n\r\n# Saved on Windows\r\n', {}, '-Da=1'],
   ['set -eux; IFS=:; echo out; echo error >&2; PATH=$PATH; JVMFLAGS=-Da=1; set +x', {}, '-Da=1'],
   ['(while echo >&2; do sleep 0.2; done) & JVMFLAGS=-Da=1', {}, '-Da=1'],
+  ['export LC_ALL=xx_XX.UTF-8; JVMFLAGS=-Da=1', {}, '-Da=1'],
+  ['[ "$ZOOBINDIR" = "$ZOOKEEPER_PREFIX/bin" ] && JVMFLAGS=-Da=1', {}, '-Da=1'],
   ['. /absent 2>/dev/null; JVMFLAGS=-Da=1; false', {}, '-Da=1'],
 ])('java.env with %j takes effect (variables: %j)', async (script, variables, flags) => {
   const result = await resolve({ 'java.env': script, more: 'JVMFLAGS=-Dmore=1' }, variables);

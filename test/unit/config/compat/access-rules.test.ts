@@ -127,6 +127,8 @@ it.each([
   ['/opt/bitnami/scripts/libzookeeper.sh', 'ZK-DIALECT-014'],
   ['/etc/confluent/docker/configure', 'ZK-DIALECT-014'],
   ['/opt/java/openjdk/conf/security/java.security', 'ZK-DIALECT-014'],
+  ['/etc/confluent/docker/bash-config', 'ZK-DIALECT-014'],
+  [`${BITNAMI_DIR}/zoo_sample.cfg`, 'ZK-DIALECT-014'],
   ['/docker-entrypoint.sh', 'ZK-DIALECT-011'],
   [`${BITNAMI_DIR}/logback.xml`, 'ZK-DIALECT-011'],
 ])(
@@ -138,6 +140,15 @@ it.each([
     expect(await listFindings(OFFICIAL, files, () => false)).toEqual([]);
   },
 );
+
+it.each([
+  ['tini -- zk-entrypoint start', 'ZK-DIALECT-014'],
+  ['tini -- zkServer.sh start-foreground', 'ZK-DIALECT-014'],
+  ['tini -- /docker-entrypoint.sh zkServer.sh start-foreground', 'ZK-DIALECT-011'],
+])('a replaced entrypoint with the command %s causes %s', async (command, code) => {
+  const files = { '/docker-entrypoint.sh': 'text', '/proc/1/cmdline': `${command} `.replaceAll(' ', '\0') };
+  expect(await listFindings(OFFICIAL, files, () => true)).toEqual([code]);
+});
 
 it('files that are applied, generated or part of the image cause no finding', async () => {
   const applied = { '/conf/zoo.cfg': 'tickTime=2000', '/conf/java.env': `JVMFLAGS=${SASL_FLAG}` };

@@ -12,6 +12,7 @@ import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
+import java.util.Locale;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -98,9 +99,12 @@ final class ClientTlsHandler extends SslHandler {
         }
     }
 
-    /** A client that leaves or stalls has not been rejected. */
+    /** A client that leaves, cancels or stalls has not been rejected. */
     private void fail(Throwable cause) {
-        if (cause instanceof SSLException && !(cause instanceof SslHandshakeTimeoutException)) {
+        // The JDK and BoringSSL spell the name of the alert differently.
+        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+        boolean hasLeft = cause instanceof SslHandshakeTimeoutException || message.contains("user_cancel");
+        if (cause instanceof SSLException && !hasLeft) {
             port.engines.recordFailure(client.getAddress(), engine());
             port.rejections.recordFailure(client, cause);
         }
