@@ -25,7 +25,8 @@ class PackagesTest {
             "zkentrypoint.database",
             "zkentrypoint.flow",
             "zkentrypoint.heap",
-            "zkentrypoint.support");
+            "zkentrypoint.support",
+            "javax.annotation.concurrent");
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?([a-z.]+)\\.([A-Z]\\w*)");
 
     @Test

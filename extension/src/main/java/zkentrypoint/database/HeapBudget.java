@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import javax.annotation.concurrent.GuardedBy;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.ObjectMeter;
-import zkentrypoint.support.GuardedBy;
 
 /**
  * The heap that the commit log and all syncs from the transaction log may use together.

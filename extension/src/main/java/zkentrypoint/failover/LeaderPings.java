@@ -1,7 +1,7 @@
 package zkentrypoint.failover;
 
 import java.util.function.LongSupplier;
-import zkentrypoint.support.GuardedBy;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * What a learner knows from its leader's pings: how old the {@link Lease} is, and when the learner may leave.

@@ -2,7 +2,7 @@ package zkentrypoint.failover;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import zkentrypoint.support.GuardedBy;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * The sessions that a leader has recently heard of over one learner's connection. If the learner falls silent, they must

@@ -5,10 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.failover.Member.Leadership;
-import zkentrypoint.support.GuardedBy;
 import zkentrypoint.support.Nullable;
 
 /**

@@ -3,11 +3,11 @@ package zkentrypoint.flow;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import javax.annotation.concurrent.GuardedBy;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ResponseCache;
 import zkentrypoint.heap.ArraySize;
 import zkentrypoint.heap.Heap;
-import zkentrypoint.support.GuardedBy;
 import zkentrypoint.support.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.LongSupplier;
-import zkentrypoint.support.GuardedBy;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Divides one share of the heap among the connections. A connection may hold a multiple of what is still free, so one

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
+import javax.annotation.concurrent.GuardedBy;
 import zkentrypoint.heap.ArraySize;
-import zkentrypoint.support.GuardedBy;
 import zkentrypoint.support.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import zkentrypoint.support.GuardedBy;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * The unsent replies of an NIO connection. Unlike ZooKeeper's queue, it tells the {@link Flow} what has been sent.

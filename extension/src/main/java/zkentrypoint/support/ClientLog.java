@@ -2,6 +2,7 @@ package zkentrypoint.support;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Limits the log lines about clients to a number in every ten seconds.
