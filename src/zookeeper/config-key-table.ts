@@ -302,10 +302,8 @@ const PROPERTY_KEYS: KeysByVersion = {
   },
   '3.9.3': { boolean: ['IPAuthenticationProvider.usexforwardedfor'] },
   '3.9.4': { boolean: ['ssl.clientHostnameVerification', 'ssl.quorum.clientHostnameVerification'] },
-  '3.9.7': {
-    number: ['multiRead.maxOps'],
-    'long number': ['multiRead.maxResponseBytes', 'kerberos.shutdownTimeoutMs'],
-  },
+  '3.8.8 3.9.7': { number: ['multiRead.maxOps'], 'long number': ['multiRead.maxResponseBytes'] },
+  '3.9.7': { 'long number': ['kerberos.shutdownTimeoutMs'] },
   '3.10.0': {
     text: [
       'ssl.client.keyStore',

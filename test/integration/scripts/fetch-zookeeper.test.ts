@@ -91,7 +91,7 @@ describe('with stand-ins for the servers', () => {
 
   /** `faults` has, for a pattern of paths, what happens at the first requests. Maven and Debian's mirror always fail. */
   async function startServers(faults: Record<string, Fault[]>) {
-    const archive = fileURLToPath(createArchive('3.8.6'));
+    const archive = fileURLToPath(createArchive('3.8.8'));
     const [cache, programs] = [createTempDirectory(), createTempDirectory()];
     writeFileSync(join(programs, 'mvn'), '#!/bin/sh\necho "[ERROR] offline"; exit 1', { mode: 0o755 });
     const requests: string[] = [];
@@ -146,7 +146,7 @@ describe('with stand-ins for the servers', () => {
     const { start, requests, cache } = await startServers(faults);
     expect(await start({ ZK_ENTRYPOINT_STALL_SECONDS: '2' })).toMatchObject({
       exitCode: 0,
-      stdout: join(cache, 'zookeeper-3.8.6'),
+      stdout: join(cache, 'zookeeper-3.8.8'),
     });
     expect(requests.at(-1)).toMatch(lastRequest);
   });
@@ -187,10 +187,10 @@ describe('with stand-ins for the servers', () => {
     const { start, requests, cache } = await startServers({});
     await start();
     requests.length = 0;
-    rmSync(join(cache, 'zookeeper-3.8.6'), { recursive: true });
+    rmSync(join(cache, 'zookeeper-3.8.8'), { recursive: true });
     expect([(await start()).exitCode, requests]).toEqual([0, []]);
-    rmSync(join(cache, 'zookeeper-3.8.6'), { recursive: true });
-    writeFileSync(join(cache, 'downloads/apache-zookeeper-3.8.6-bin.tar.gz'), 'other');
+    rmSync(join(cache, 'zookeeper-3.8.8'), { recursive: true });
+    writeFileSync(join(cache, 'downloads/apache-zookeeper-3.8.8-bin.tar.gz'), 'other');
     expect(await start()).toMatchObject({ exitCode: 65 });
   });
 });
