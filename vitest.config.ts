@@ -52,6 +52,7 @@ export default defineConfig({
         include: ['test/e2e/**/*.test.ts'],
         exclude: [SMOKE_TEST, EXCLUSIVE_TESTS],
         maxWorkers: 3,
+        setupFiles: 'test/support/report-counts.ts',
         sequence: { groupOrder: SERVERS },
       }),
       defineProject({

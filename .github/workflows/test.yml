@@ -1,4 +1,4 @@
-# Runs the tests with real processes, ZooKeeper servers and containers, as .ci/run selects them. The nightly run and a
+# Runs the tests with real processes, ZooKeeper servers and containers, as .ci/run does. The nightly run and a
 # release add the other tests, and cover every supported ZooKeeper version.
 name: test
 on:
@@ -26,7 +26,7 @@ jobs:
     container:
       image: node:26-bookworm
       options: --privileged
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

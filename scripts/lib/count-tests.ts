@@ -3,8 +3,8 @@ import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 
 /**
- * Sums up vitest JSON reports. Prints the ten slowest files, every skipped or failed test, and the total on the
- * last line. `--brief` omits the slowest files, and the note comes just before the total.
+ * Sums up vitest JSON reports. Prints the ten slowest files and all that start members, every skipped or failed test,
+ * and the total on the last line. `--brief` omits the files, and the note comes just before the total.
  *
  * Usage: count-tests.ts [--brief] [--note TEXT] [--forbid-skips] [--failed-step DESCRIPTION]... REPORT...
  */
@@ -20,6 +20,8 @@ interface TestResult {
   readonly status: string;
   readonly fullName: string;
   readonly failureMessages?: readonly string[];
+  /** The totals of the file up to this test, from test/support/report-counts.ts. */
+  readonly meta?: { readonly memberStarts?: number; readonly commandCalls?: number };
 }
 
 const { values: flags, positionals: reportPaths } = parseArgs({
@@ -50,8 +52,17 @@ if (flags['forbid-skips'] && skippedTests.length > 0) failedSteps.push('no test 
 const getDurationSeconds = ({ startTime, endTime }: TestFileResult) =>
   Math.round((endTime - startTime) / 1000);
 const slowestFiles = testFiles.toSorted((a, b) => getDurationSeconds(b) - getDurationSeconds(a));
-for (const file of slowestFiles.slice(0, flags.brief ? 0 : 10))
-  console.log(`${String(getDurationSeconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}`);
+const getTotal = (file: TestFileResult, key: 'memberStarts' | 'commandCalls'): number =>
+  Math.max(0, ...file.assertionResults.map(({ meta }) => meta?.[key] ?? 0));
+for (const [rank, file] of flags.brief ? [] : slowestFiles.entries()) {
+  const starts = getTotal(file, 'memberStarts');
+  if (rank >= 10 && starts === 0) continue;
+  const counts =
+    starts === 0 ? '' : ` (${starts} member starts, ${getTotal(file, 'commandCalls')} command calls)`;
+  console.log(
+    `${String(getDurationSeconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}${counts}`,
+  );
+}
 for (const { fullName } of skippedTests) console.log(`SKIPPED ${fullName}`);
 for (const { name, assertionResults } of testFiles) {
   for (const { fullName, failureMessages } of assertionResults.filter(({ status }) => status === 'failed')) {

@@ -1,7 +1,8 @@
 /**
  * Creates Java's ahead-of-time cache for ZK_HOME (JEP 483 and 515), which has loaded classes and method profiles. One
  * member of an ensemble on loopback records a restart: it loads its data, syncs, follows, leads and serves TLS clients.
- * Usage: main.ts PROGRAM CERTIFICATES, where CERTIFICATES comes from image/certificates.sh
+ * Usage: main.ts PROGRAM CERTIFICATES [--light], where CERTIFICATES comes from image/certificates.sh. A light load is
+ * enough to load the classes, which is all that the short-lived servers of the tests gain from.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -11,10 +12,13 @@ import { connect as connectTls, createSecureContext } from 'node:tls';
 import { CLIENT_PORT, Member, SECURE_CLIENT_PORT } from './member.ts';
 import { openSession, request } from './session.ts';
 
-const ZNODES = 25_000;
 const DATA = 'x'.repeat(100);
 
-const [program = '', certificates = ''] = process.argv.slice(2);
+const [program = '', certificates = '', flag] = process.argv.slice(2);
+const load =
+  flag === '--light'
+    ? { znodes: 200, updates: 100, sessions: 10, rounds: 2 }
+    : { znodes: 25_000, updates: 5_000, sessions: 750, rounds: 100 };
 const cache = join(process.env['ZK_HOME'] ?? '', 'lib/zookeeper.aot');
 const read = (name: string): Buffer => readFileSync(join(certificates, name));
 const secureContext = createSecureContext({
@@ -56,17 +60,17 @@ async function runSessions(member: Member, count: number, rounds: number): Promi
 }
 
 const update = (member: Member) =>
-  sendMany(member, 5_000, (index) => request.setData(`/data/${index}`, DATA));
+  sendMany(member, load.updates, (index) => request.setData(`/data/${index}`, DATA));
 
 async function fill(member: Member): Promise<void> {
   await sendMany(member, 100, () => request.create('/data', ''));
-  await sendMany(member, ZNODES, (index) => request.create(`/data/${index}`, DATA));
+  await sendMany(member, load.znodes, (index) => request.create(`/data/${index}`, DATA));
   await update(member);
 }
 
 async function serve(member: Member): Promise<void> {
-  await runSessions(member, 750, 0);
-  await runSessions(member, 10, 100);
+  await runSessions(member, load.sessions, 0);
+  await runSessions(member, 10, load.rounds);
   await update(member);
 }
 

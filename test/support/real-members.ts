@@ -10,11 +10,17 @@ import { isKeySupportedBy } from '../../src/zookeeper/config-keys.ts';
 import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
 import { startEnsemble, waitUntilServing } from './local-ensemble/ensemble.ts';
-import { createEntrypointLauncher, createPlainLauncher, type Launcher } from './local-ensemble/launch.ts';
+import {
+  CHART_DEFAULTS,
+  createEntrypointLauncher,
+  createPlainLauncher,
+  type Launcher,
+} from './local-ensemble/launch.ts';
 import type { LocalMember, StartOverrides } from './local-ensemble/member.ts';
 import { readMemberStateFile, stop, write } from './local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from './local-ensemble/writer.ts';
 import { poll } from './poll.ts';
+import { LATEST_RELEASE } from './releases.ts';
 
 const SERVING_TIMEOUT_MS = 300_000;
 
@@ -57,9 +63,14 @@ export function createPlainZooKeeperLaunch(): Launcher {
 /** Test JVMs run for only a few seconds, so the C2 compiler and parallel GC threads would only slow their startup. */
 const FAST_STARTUP_FLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
 
+export const STATIC_MEMBERSHIP = { ZK_MEMBERSHIP: 'static' };
+export const NO_QUORUM_PASSWORD = { ZK_QUORUM_USER: '', ZK_QUORUM_PASSWORD: '' };
+/** What the image does without the chart, and what plain ZooKeeper can join. */
+export const IMAGE_DEFAULTS = { ...STATIC_MEMBERSHIP, ...NO_QUORUM_PASSWORD };
+
 /**
- * Returns a function that builds the command to start a member with `bin/zk-entrypoint start`. `env` adds or
- * overrides environment variables.
+ * Returns a function that builds the command to start a member with `bin/zk-entrypoint start`. An ensemble has the
+ * settings of a new Helm release, and a single server is standalone. `env` adds or overrides environment variables.
  */
 export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {}): Launcher {
   return createLauncher(resolveInRepository('bin/zk-entrypoint'), getTestZooKeeperHome(), env);
@@ -80,12 +91,18 @@ export function createEarlierEntrypointLaunch(
   env: Readonly<Record<string, string>> = {},
 ): Launcher {
   const zkHome = runProjectScript('earlier-build', '--home', getTestZooKeeperHome(), commit);
-  return createLauncher(runProjectScript('earlier-build', commit), zkHome, env);
+  const variables = commit === LATEST_RELEASE ? env : { ...IMAGE_DEFAULTS, ...env };
+  return createLauncher(runProjectScript('earlier-build', commit), zkHome, variables);
 }
 
 function createLauncher(program: string, zkHome: string, env: Readonly<Record<string, string>>): Launcher {
   const installation = { zkHome, javaHome: getTestJavaHome(), program };
-  return createEntrypointLauncher(installation, { JVMFLAGS: FAST_STARTUP_FLAGS, ...env });
+  return (spec) => {
+    const defaults = spec.memberAddresses.length > 1 && supportsDynamicMembership() ? CHART_DEFAULTS : {};
+    return createEntrypointLauncher(installation, { JVMFLAGS: FAST_STARTUP_FLAGS, ...defaults, ...env })(
+      spec,
+    );
+  };
 }
 
 /** Starts an ensemble and waits until all members are serving. The caller must close the ensemble. */

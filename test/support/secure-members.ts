@@ -9,7 +9,7 @@ import {
   TEST_KEY_PASSWORD,
   TestCertificateAuthority,
 } from './mounted-secret.ts';
-import { createEntrypointLaunch } from './real-members.ts';
+import { createEntrypointLaunch, NO_QUORUM_PASSWORD } from './real-members.ts';
 
 /** Each member uses a different private key format. */
 const KEY_FORMATS: readonly PrivateKeyFormat[] = ['pkcs1', 'ec', 'encrypted'];
@@ -37,6 +37,7 @@ export async function createSecureMembers(variables: Readonly<Record<string, str
         name.endsWith('_FILE') ? resolveSecretFile(spec.directory, value) : value,
       ]);
       return createEntrypointLaunch({
+        ...NO_QUORUM_PASSWORD,
         ZK_TLS_DIR: join(spec.directory, 'certificates'),
         ZK_TLS_WORK_DIR: join(tlsWorkParentDir, String(spec.id)),
         ...(spec.id === 3

@@ -21,17 +21,16 @@ export interface Flags extends RandomRun {
   readonly hasFullHeap: boolean;
   readonly isPlain: boolean;
   readonly hasTls: boolean;
+  readonly hasPassword: boolean;
   readonly hasFrequentPurges: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
-  /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
-  readonly docs: boolean;
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 1|3|5] [--release R] [--only KINDS]
                          [--znodes N | --full-heap] [--mixed | --plain] [--low-limits | --frequent-purges] [--tls]
        npm run torture -- --leaders [--faults N] [--seed N]
-       npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
+       npm run torture -- --elastic [--faults N] [--seed N] [--mixed] [--tls]
        npm run torture -- --healthy [--release R [--other R]]
        npm run torture -- --operator [--commands N] [--seed N] [--membership M] [--only ACTIONS] [--build PATH]
        npm run torture -- --self-test
@@ -42,7 +41,7 @@ machine does not support are skipped and listed.
 
   --faults N     the number of faults, about 17 seconds each on two cores (default: 100)
   --each-kind    inject every kind of fault once, in an order that depends on the seed
-  --seed N       the seed of the plan (default: a new seed, which is printed)
+  --seed N       the seed of the plan and of the security settings (default: a new seed, which is printed)
   --members N    the size of the ensemble, 3 or 5, or 1 for a standalone server, which gets fewer kinds of fault
                  (default: 3)
   --release R    the ZooKeeper version (default: 3.9)
@@ -55,10 +54,8 @@ machine does not support are skipped and listed.
   --low-limits   make the extension shorten its cache of transactions and put off snapshots all the time
   --frequent-purges
                  write a snapshot every 50 to 100 transactions, and purge every 5 to 10 seconds
-  --tls          use TLS between the members, and for the clients
-  --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
-                 the chart torture.svg is no longer produced
-  --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
+  --tls          use the production values' TLS and the members' password, whatever the seed
+  --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test
   --leaders      inject only leader kills and rolling restarts, on an idle machine and with every core busy, and
                  report how long writes were unavailable
   --elastic      scale through 1, 3, 5, 3, 1 and 3 members by dynamic reconfiguration while injecting faults
@@ -78,6 +75,9 @@ Examples:
   npm run torture -- --only "data damaged" --faults 300
   npm run torture -- --leaders --faults 200 --seed 1`;
 
+/** The seed chooses between the image's defaults, the chart's defaults and the production values. */
+const SECURITY_SETTINGS = ['none', 'password', 'production'] as const;
+
 /** Parses the command line. Returns the help text or an error message if nothing should run. */
 export function readFlags(args: string[]): Flags | string {
   try {
@@ -91,11 +91,11 @@ export function readFlags(args: string[]): Flags | string {
     if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
       return '--znodes must be from 1000 to 1000000';
     if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
-    const randomFlag = (['full-heap', 'plain', 'tls', 'frequent-purges'] as const).find(
-      (name) => values[name],
-    );
+    const randomFlag = (['full-heap', 'plain', 'frequent-purges'] as const).find((name) => values[name]);
     if (randomFlag !== undefined && mode !== 'random')
       return `--${randomFlag} cannot be combined with --${mode}`;
+    if (values.tls && (mode === 'operator' || mode === 'self-test'))
+      return `--tls cannot be combined with --${mode}`;
     if (znodes > 0 && values['full-heap']) return '--znodes cannot be combined with --full-heap';
     if (values.mixed && values.plain) return '--mixed cannot be combined with --plain';
     if (values['low-limits'] && values['frequent-purges'])
@@ -108,13 +108,16 @@ export function readFlags(args: string[]): Flags | string {
     if (membership !== 'static' && membership !== 'dynamic') return '--membership must be static or dynamic';
     const faultKinds = members === 1 ? singleServerFaults : randomFaults;
     const kinds = mode === 'operator' ? actions : faultKinds;
+    const seed = parseInteger('seed', values.seed, Date.now() % 100_000);
+    const supportsTls = ![values.release, values.other].some((release) => release?.startsWith('3.4'));
+    const security = values.tls ? 'production' : SECURITY_SETTINGS[seed % SECURITY_SETTINGS.length];
     return {
       ...(mode === 'operator' && {
         operator: { commands: parseInteger('commands', values.commands, 100), membership, build },
       }),
       znodes,
       faults: values['each-kind'] ? 'each kind' : parseInteger('faults', values.faults, 100),
-      seed: parseInteger('seed', values.seed, Date.now() % 100_000),
+      seed,
       members,
       release: values.release ?? '3.9',
       mode,
@@ -122,11 +125,11 @@ export function readFlags(args: string[]): Flags | string {
       hasLowLimits: values['low-limits'] ?? false,
       hasFullHeap: values['full-heap'] ?? false,
       isPlain: values.plain ?? false,
-      hasTls: values.tls ?? false,
+      hasTls: security === 'production' && supportsTls,
+      hasPassword: security !== 'none' && members > 1,
       hasFrequentPurges: values['frequent-purges'] ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
-      out: values.out ?? (values.docs ? '.cache/torture' : undefined),
-      docs: values.docs ?? false,
+      out: values.out,
     };
   } catch (error) {
     return `${(error as Error).message}; see --help`;
@@ -150,7 +153,6 @@ const OPTIONS = {
   tls: { type: 'boolean' },
   'frequent-purges': { type: 'boolean' },
   out: { type: 'string' },
-  docs: { type: 'boolean' },
   leaders: { type: 'boolean' },
   elastic: { type: 'boolean' },
   healthy: { type: 'boolean' },

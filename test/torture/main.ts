@@ -3,7 +3,13 @@ import { type Flags, readFlags, USAGE } from './flags.ts';
 import { ENTRYPOINT_PATH } from './installation.ts';
 import { runOperator } from './operator/run.ts';
 import { healthyPlans } from './plan/healthy.ts';
-import { printHarnessError, printOutcome, printViolations, writeReportFiles } from './report/print.ts';
+import {
+  describeSecurity,
+  printHarnessError,
+  printOutcome,
+  printViolations,
+  writeReportFiles,
+} from './report/print.ts';
 import { formatSyncCounts } from './report/syncs.ts';
 import { elasticTorture, torture } from './run.ts';
 import { runSelfTest } from './self-test.ts';
@@ -45,24 +51,28 @@ async function run(options: Flags): Promise<number> {
     writeReportFiles(outcome, { ...options, print });
     return exitCode;
   }
+  const { hasTls, hasPassword } = options;
   for (const plan of healthyPlans) {
-    const exitCode = printOutcome(await torture({ ...plan, ...common }), { ...options, print });
+    const exitCode = printOutcome(await torture({ ...plan, ...common, hasTls, hasPassword }), {
+      ...options,
+      print,
+    });
     if (exitCode !== 0) return exitCode;
   }
   return 0;
 }
 
-async function runElastic({ faults, seed, isMixed }: Flags): Promise<number> {
+async function runElastic(options: Flags): Promise<number> {
+  const { faults, seed } = options;
   const outcome = await elasticTorture({
+    ...options,
     faults: Number(faults),
-    seed,
     program: ENTRYPOINT_PATH,
     print,
-    isMixed,
   });
   const { changes, acknowledged, violations } = outcome;
   print(
-    `seed ${seed}: ${outcome.faults} faults in ${changes} membership changes, ${acknowledged} acknowledged writes, ${violations.length} violations`,
+    `seed ${seed}${describeSecurity(options)}: ${outcome.faults} faults in ${changes} membership changes, ${acknowledged} acknowledged writes, ${violations.length} violations`,
   );
   print(formatSyncCounts(outcome.syncs));
   return violations.length === 0 ? 0 : printViolations(outcome, print);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { MIB } from '../../src/util/units.ts';
+import { QUORUM_PASSWORD } from '../support/local-ensemble/launch.ts';
 import { createElasticCluster, ElasticRun } from './elastic/elastic-run.ts';
 import { findUnsupportedFaults, randomFaults, singleServerFaults } from './faults/all.ts';
 import { readInstallation } from './installation.ts';
@@ -31,6 +32,8 @@ interface RunOptions extends ReportOptions {
   readonly isPlain?: boolean;
   /** True if the members and the clients use TLS. */
   readonly hasTls?: boolean;
+  /** True if the members log in to each other. */
+  readonly hasPassword?: boolean;
   readonly hasFrequentPurges?: boolean;
 }
 
@@ -103,6 +106,7 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
     const preloadedData = znodes ? await generatePreloadedData(environment, znodes) : undefined;
     const extraEnv = {
       ...APPLICATION_ENV,
+      ...(options.hasPassword && QUORUM_PASSWORD),
       ...(isHealthy && HEALTHY_RUN_ENV),
       ...(options.hasLowLimits && LOW_LIMITS_ENV),
       ...(options.hasFrequentPurges && FREQUENT_PURGES_ENV),
@@ -158,7 +162,10 @@ export function elasticTorture(
 ) {
   return withWorkspace(options, async (workspace) => {
     const { environment, unsupported } = setUp(workspace, { ...options, members: 5 });
-    const cluster = createElasticCluster(environment, APPLICATION_ENV);
+    const cluster = createElasticCluster(environment, {
+      ...APPLICATION_ENV,
+      ...(options.hasPassword && QUORUM_PASSWORD),
+    });
     const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));
     const workload = new Workload({
       addresses: cluster.addresses,

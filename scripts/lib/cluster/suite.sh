@@ -4,12 +4,14 @@
 # The version that the upgrade test starts from and goes back to.
 previous_commit=$(tail -n 1 "$(dirname "${BASH_SOURCE[0]}")/../released-commits.txt")
 
-# Loads the image under the names that the documentation and the manifests use. The Helm test reinstalls the
-# chart with the last name, which refers to the variant without the compatibility scripts for other images. That
-# proves that the chart does not need those scripts.
+# Loads the image under the names that the documentation and the manifests use.
 load_test_image() { # CLUSTER IMAGE
-  scripts/cluster --name "$1" load "$2" registry.example/zk-entrypoint:3.9 zk-entrypoint:3.9 &&
-    scripts/cluster --name "$1" load "$2-plain" registry.example/zookeeper/zk-entrypoint:3.9
+  scripts/cluster --name "$1" load "$2" registry.example/zk-entrypoint:3.9 zk-entrypoint:3.9
+}
+
+# Loads the variant without the compatibility scripts for other images, to prove that the chart does not need them.
+load_plain_image() { # CLUSTER IMAGE
+  scripts/cluster --name "$1" load "$2-plain" registry.example/zookeeper/zk-entrypoint:3.9
 }
 
 # Builds and loads the image of the backup job, and fetches the S3 server and Helm 3, which the tests cannot do inside the cluster's network.

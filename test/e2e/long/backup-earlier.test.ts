@@ -7,6 +7,7 @@ import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
+  NO_QUORUM_PASSWORD,
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -19,7 +20,7 @@ it.each(
 )(
   'the current build restores archives written by %s, and the latest release opens the restored volumes (%s membership)',
   async (commit, membership) => {
-    const env = { ZK_MEMBERSHIP: membership };
+    const env = { ...NO_QUORUM_PASSWORD, ZK_MEMBERSHIP: membership };
     const current = createEntrypointLaunch(env);
     let launch = createEarlierEntrypointLaunch(commit, env);
     const ensemble = await startMembers({ size: 3, launch: (spec) => launch(spec) });

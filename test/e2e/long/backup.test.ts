@@ -21,6 +21,7 @@ import {
   createEntrypointLaunch,
   getTestJavaHome,
   runProjectScript,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -154,7 +155,7 @@ function readRecords(log: string): RecordPosition[] {
 describe('a backup of a three-member ensemble', () => {
   let source: Awaited<ReturnType<typeof startMembers<3>>>;
   beforeAll(async () => {
-    source = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    source = await startMembers({ size: 3, launch: createEntrypointLaunch(STATIC_MEMBERSHIP) });
     await write(source.members[0], '/written', 'before');
   });
   afterAll(() => source?.close());
@@ -162,7 +163,7 @@ describe('a backup of a three-member ensemble', () => {
   it('the backup can be restored into a five-member ensemble', async () => {
     const archive = join(source.directory, 'three.tar');
     await runMemberCommand(source.members[1], 'backup', '--to', archive);
-    const five = await startMembers({ size: 5, launch: createEntrypointLaunch() });
+    const five = await startMembers({ size: 5, launch: createEntrypointLaunch(STATIC_MEMBERSHIP) });
     onTestFinished(() => five.close());
     await restore(archive, ...five.members);
     for (const member of five.members) expect(await read(member, '/written')).toBe('before');

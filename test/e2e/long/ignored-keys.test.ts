@@ -15,6 +15,7 @@ import {
   createEntrypointLaunch,
   expectNoLostWritesDuring,
   getTestZooKeeperVersion,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   startMembers,
   waitForServingMembers,
@@ -33,7 +34,7 @@ it
   'its volumes open with %s=false, and survive a rollback to the latest release, with snapshots sent between the two',
   async (key) => {
     buildTestExtension();
-    const env = { ZK_EXTRA_CONFIG: `${key}=false` };
+    const env = { ...IMAGE_DEFAULTS, ZK_EXTRA_CONFIG: `${key}=false` };
     const [earlier, current] = [createEarlierEntrypointLaunch('e327f2b3', env), createEntrypointLaunch(env)];
     const { members, close } = await startMembers({ size: 3, launch: earlier });
     onTestFinished(close);

@@ -16,6 +16,7 @@ import {
   createEntrypointLaunch,
   expectNoLostWritesDuring,
   getTestJavaHome,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   runProjectScript,
   waitForMemberLog,
@@ -29,7 +30,9 @@ const RELEASES = [TUTORIAL_RELEASE, '3.5', '3.6', '3.7'];
 /** The plain servers keep their transaction logs in the data directory. */
 const migrated = {
   launch: ((spec) =>
-    createEntrypointLaunch({ ZK_DATA_LOG_DIR: join(spec.directory, 'data') })(spec)) satisfies Launcher,
+    createEntrypointLaunch({ ...IMAGE_DEFAULTS, ZK_DATA_LOG_DIR: join(spec.directory, 'data') })(
+      spec,
+    )) satisfies Launcher,
 };
 
 async function createPlainEnsemble<Size extends number>(release: string, size: Size) {

@@ -10,6 +10,7 @@ import { stop } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   runProjectScript,
   waitForMemberLog,
@@ -25,7 +26,10 @@ const REQUIRE = '-Dzookeeper.sessionRequireClientSASLAuth=true';
 async function createMembers<Size extends number>(size: Size, env: Record<string, string> = {}) {
   const ensemble = await createLocalEnsemble({
     size,
-    launch: (spec) => createEntrypointLaunch({ ZK_TLS_WORK_DIR: join(spec.directory, 'work'), ...env })(spec),
+    launch: (spec) =>
+      createEntrypointLaunch({ ...IMAGE_DEFAULTS, ZK_TLS_WORK_DIR: join(spec.directory, 'work'), ...env })(
+        spec,
+      ),
   });
   onTestFinished(() => ensemble.close());
   return ensemble;

@@ -8,6 +8,7 @@ import {
   createEntrypointLaunch,
   getTestJavaHome,
   getTestZooKeeperHome,
+  IMAGE_DEFAULTS,
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -21,7 +22,7 @@ describe('a volume that returns from plain ZooKeeper', () => {
   let log: string;
 
   beforeAll(async () => {
-    ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(IMAGE_DEFAULTS) });
     const { members } = ensemble;
     // The lowest id loses the first election, so this member can restart without ending the epoch.
     [member] = members;

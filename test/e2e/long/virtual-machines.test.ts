@@ -9,6 +9,7 @@ import { findMissingWrites, Writer } from '../../support/local-ensemble/writer.t
 import {
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
+  IMAGE_DEFAULTS,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
@@ -17,7 +18,7 @@ const launch: Launcher = (spec) => {
   const servers = spec.memberAddresses.map(
     (it) => `server.${it.id}=${it.host}:${it.serverPort}:${it.electionPort}`,
   );
-  return createEntrypointLaunch({ ZK_ENSEMBLE: servers.join(';') })(spec);
+  return createEntrypointLaunch({ ...IMAGE_DEFAULTS, ZK_ENSEMBLE: servers.join(';') })(spec);
 };
 
 it('three pods replace three plain servers, with a quorum at every step and without losing a write', async () => {

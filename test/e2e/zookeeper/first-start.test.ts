@@ -15,6 +15,7 @@ import { isLongTestRun } from '../../support/long.ts';
 import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   waitForMemberLog,
   waitForServingMembers,
@@ -22,7 +23,7 @@ import {
 import { LATEST_RELEASE } from '../../support/releases.ts';
 
 const PORTS = { clientPort: 2181, serverPort: 2888, electionPort: 3888, healthPort: 8090 };
-const ALL_ADDRESSES = { ZK_HEALTH_ADDRESS: '' };
+const ALL_ADDRESSES = { ...IMAGE_DEFAULTS, ZK_HEALTH_ADDRESS: '' };
 const closePorts = (ports: string) =>
   `! -i lo -p tcp -m multiport --dports ${ports} -j REJECT --reject-with tcp-reset`;
 const QUORUM_PORTS_RULE = closePorts('2888,3888');

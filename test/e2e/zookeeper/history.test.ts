@@ -19,7 +19,9 @@ import { putMembersOnHold, runMemberCommand } from '../../support/member-command
 import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   takesSnapshotAtStart,
   waitForMemberLog,
@@ -27,11 +29,14 @@ import {
   waitForTimeline,
 } from '../../support/real-members.ts';
 
+/** With dynamic membership, empty members cannot begin a new history while the survivor is down. */
+const staticLaunch = createEntrypointLaunch(STATIC_MEMBERSHIP);
+
 const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
   fetchVerboseStatus({ host, port, timeoutMs: 10_000 });
 const fetchWait = async (member: LocalMember) => (await fetchStatus(member))?.entrypoint.waiting;
 
-async function startWithOldData(launch = createEntrypointLaunch()) {
+async function startWithOldData(launch = staticLaunch) {
   const ensemble = await startMembers({ size: 3, launch });
   onTestFinished(() => ensemble.close());
   await write(ensemble.members[0], '/old', 'kept');
@@ -57,7 +62,7 @@ async function waitForToken(member: LocalMember): Promise<string> {
 async function beginNewHistory(...members: readonly [LocalMember, LocalMember]): Promise<void> {
   for (const member of members) {
     wipeMemberVolume(member);
-    member.start({ launch: createEntrypointLaunch() });
+    member.start();
   }
   for (const member of members)
     await runMemberCommand(member, 'consent', await waitForToken(member), '--allow-empty-majority');
@@ -177,7 +182,7 @@ it('a survivor whose volume has no identity waits too', async () => {
 });
 
 it('a host that is reused for another ensemble stops no member, and a wrong clock keeps none out', async () => {
-  const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
+  const ensemble = await createLocalEnsemble({ size: 5, launch: staticLaunch });
   onTestFinished(() => ensemble.close());
   const [first, second, reused, ...others] = ensemble.members;
   const listOf = (...ids: number[]) => ids.flatMap((id) => ensemble.memberAddresses[id - 1] ?? []);
@@ -206,7 +211,7 @@ it('a host that is reused for another ensemble stops no member, and a wrong cloc
 
 if (isLongTestRun)
   it('a healthy majority restarts while a reused host with the same id leads another ensemble', async () => {
-    const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
+    const ensemble = await createLocalEnsemble({ size: 5, launch: staticLaunch });
     onTestFinished(() => ensemble.close());
     const [first, second, reused, fourth] = ensemble.members;
     const listOf = (...ids: number[]) => ids.flatMap((id) => ensemble.memberAddresses[id - 1] ?? []);
@@ -234,7 +239,7 @@ if (isLongTestRun)
 it('the volumes of a release without history ids get one', async () => {
   const members = await startWithOldData(createEarlierEntrypointLaunch('46140bbc'));
   await stop(...members);
-  for (const member of members) member.start({ launch: createEntrypointLaunch() });
+  for (const member of members) member.start({ launch: createEntrypointLaunch(IMAGE_DEFAULTS) });
   await waitForServingMembers(...members);
   expect((await waitForHistory(...members)).origin).toBe('existing');
   for (const member of members) expect(await read(member, '/old')).toBe('kept');

@@ -20,6 +20,7 @@ import {
   getTestJavaHome,
   getTestZooKeeperHome,
   getTestZooKeeperVersion,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   supportsDynamicMembership,
   waitForServingMembers,
@@ -87,7 +88,7 @@ async function startOldServers(configFile: string, isReconfigured = false) {
   await write(first, '/old', 'kept');
   const withNewImage = (env: Record<string, string>): StartOverrides => ({
     memberAddresses,
-    launch: createEntrypointLaunch(env),
+    launch: createEntrypointLaunch({ ...IMAGE_DEFAULTS, ...env }),
   });
   // ZooKeeper 3.10 closes a port from its server line when it receives a list without one (QuorumPeer.processReconfig).
   const launch = createOldLaunch(configFile, isAtLeast(getTestZooKeeperVersion(), '3.10.0'));

@@ -19,6 +19,7 @@ import {
   createEntrypointLaunch,
   getTestJavaHome,
   getTestZooKeeperHome,
+  IMAGE_DEFAULTS,
   restartMemberAndWait,
   startMembers,
   waitForServingMembers,
@@ -56,7 +57,12 @@ it('members with ZOO_SERVERS and a stray Confluent variable form one ensemble', 
     const ZOO_SERVERS = spec.memberAddresses
       .map(({ id, host, serverPort, electionPort }) => `server.${id}=${host}:${serverPort}:${electionPort}`)
       .join(' ');
-    return createEntrypointLaunch({ ZK_ENSEMBLE: '', ZOOKEEPER_CLIENT_PORT: '2181', ZOO_SERVERS })(spec);
+    return createEntrypointLaunch({
+      ...IMAGE_DEFAULTS,
+      ZK_ENSEMBLE: '',
+      ZOOKEEPER_CLIENT_PORT: '2181',
+      ZOO_SERVERS,
+    })(spec);
   };
   const ensemble = await startMembers({ size: 2, launch });
   onTestFinished(() => ensemble.close());

@@ -2,10 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readMemberStateFile, stop } from '../../support/local-ensemble/member-actions.ts';
-import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  NO_QUORUM_PASSWORD,
+  startMembers,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
 
 it('a member whose volume has missed rollout steps starts if the running voters agree with its settings', async () => {
-  const ensemble = await startMembers({ size: 2, launch: createEntrypointLaunch() });
+  const ensemble = await startMembers({ size: 2, launch: createEntrypointLaunch(NO_QUORUM_PASSWORD) });
   onTestFinished(() => ensemble.close());
   const [first, second] = ensemble.members;
   await expect.poll(() => readMemberStateFile(second).members).toHaveLength(2);

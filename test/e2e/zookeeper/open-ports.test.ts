@@ -11,6 +11,7 @@ import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
+  IMAGE_DEFAULTS,
   startMembers,
   supportsDynamicMembership,
   waitForServingMembers,
@@ -45,7 +46,10 @@ it.runIf(supportsDynamicMembership()).each(['static', 'dynamic'])(
     const ensemble = await createLocalEnsemble({
       size: 3,
       launch: (spec) =>
-        createEntrypointLaunch()({ ...spec, memberAddresses: spec.memberAddresses.slice(0, size) }),
+        createEntrypointLaunch(IMAGE_DEFAULTS)({
+          ...spec,
+          memberAddresses: spec.memberAddresses.slice(0, size),
+        }),
       getHost: (id) => `127.0.0.${id + 1}`,
     });
     onTestFinished(() => ensemble.close());

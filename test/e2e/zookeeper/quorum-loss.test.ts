@@ -11,6 +11,7 @@ import {
   createEntrypointLaunch,
   fetchMemberFindingCodes,
   getTestZooKeeperHome,
+  STATIC_MEMBERSHIP,
   startMembers,
   takesSnapshotAtStart,
   waitForServingMembers,
@@ -30,7 +31,7 @@ async function waitForToken(member: LocalMember): Promise<string> {
 }
 
 it('of two consents at the same moment, the one that would make an empty majority is refused unless it has --allow-empty-majority', async () => {
-  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch() });
+  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch(STATIC_MEMBERSHIP) });
   onTestFinished(() => ensemble.close());
   const [, two, three] = ensemble.members;
   for (const member of [two, three]) member.start();

@@ -3,13 +3,21 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
-import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  STATIC_MEMBERSHIP,
+  startMembers,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
 
 let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
 beforeAll(async () => {
   // ZK_STOP_DELAY keeps a stopping member in the quorum for a few seconds, so that a test can run a second command
   // during the shutdown.
-  ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch({ ZK_STOP_DELAY: '4s' }) });
+  ensemble = await startMembers({
+    size: 3,
+    launch: createEntrypointLaunch({ ...STATIC_MEMBERSHIP, ZK_STOP_DELAY: '4s' }),
+  });
 });
 afterAll(() => ensemble?.close());
 

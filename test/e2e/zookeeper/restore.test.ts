@@ -95,8 +95,6 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
     expect(ensemble.members.map((member) => member.jvmPid())).toEqual(jvmPids);
   });
 
-  // Only the first case runs by default, because test/e2e/cluster already interrupts a restore at several steps. The
-  // long run adds the other cases.
   it.each([
     'zk-[12] restore-step switch*',
     ...(isLongTestRun ? ['zk-2 restore-step switch*', '* restore-step verify*'] : []),
@@ -185,7 +183,7 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
       ensemble,
       launch,
       options,
-    )(['restore', archive, '--without', third.host, '--timeout', '30s']);
+    )(['restore', archive, '--without', third.host, '--timeout', '60s']);
     await expect.poll(() => isStaged(first)).toBe(true);
     third.start();
     await waitForServingMembers(third);

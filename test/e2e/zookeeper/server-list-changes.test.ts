@@ -12,6 +12,7 @@ import {
 import {
   createEntrypointLaunch,
   fetchMemberFindingCodes,
+  STATIC_MEMBERSHIP,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
@@ -21,7 +22,7 @@ import {
  */
 let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
 beforeAll(async () => {
-  ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
+  ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch(STATIC_MEMBERSHIP) });
 });
 afterAll(() => ensemble?.close());
 

@@ -16,6 +16,7 @@ import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
+  NO_QUORUM_PASSWORD,
   supportsDynamicMembership,
   waitForMemberLog,
   waitForServingMembers,
@@ -24,7 +25,7 @@ import {
 const MEMBERSHIPS = supportsDynamicMembership() ? ['dynamic', 'static'] : ['static'];
 
 async function createSingleServer(membership: string) {
-  const launch = createEntrypointLaunch();
+  const launch = createEntrypointLaunch(NO_QUORUM_PASSWORD);
   const getEnv = (directory: string) => ({
     ZK_MEMBERSHIP: membership,
     ZK_DATA_LOG_DIR: join(directory, 'data'),

@@ -92,11 +92,8 @@ describe('a standalone server', () => {
     member.start();
     await waitForServingMembers(member);
     expect(await read(member, '/kept')).toBe('yes');
-  });
-
-  it('zk-entrypoint exits with code 0 on SIGTERM', async () => {
     await stop(member);
-    expect(await member.waitForExit()).toEqual({ status: 0, signal: null });
+    expect(await member.exited).toEqual({ status: 0, signal: null });
   });
 
   it.each([

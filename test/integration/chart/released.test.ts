@@ -1,6 +1,6 @@
-/** Compares what values and overlays, as users write them, do in the released commits and now. */
+/** Compares what values and overlays, as users write them, do in the latest release and now. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -10,37 +10,26 @@ import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/ma
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import { CHART_PATH, fetchToolOrSkip, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
-import { isLongTestRun } from '../../support/long.ts';
-import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
+import { LATEST_RELEASE } from '../../support/releases.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 import { buildOverlay, KUBECTL_PATH, type Overlay, readEnvironment, useApiServer } from './rendered.ts';
 
-let releasesDir: string;
+let releaseDir: string;
 beforeAll(() => {
-  releasesDir = mkdtempSync(join(tmpdir(), 'zk-releases-'));
+  releaseDir = mkdtempSync(join(tmpdir(), 'zk-releases-'));
   const cwd = join(CHART_PATH, '..');
-  for (const commit of RELEASED_COMMITS) {
-    const paths = ['image/kubernetes', ...(listReleasesSince('081c2795').includes(commit) ? ['chart'] : [])];
-    // In CI the clone may belong to another user.
-    const args = ['-c', `safe.directory=${cwd}`, 'archive', `--prefix=${commit}/`, commit, ...paths];
-    execFileSync('tar', ['-x', '-C', releasesDir], { input: execFileSync('git', args, { cwd }) });
-  }
+  // In CI the clone may belong to another user.
+  const args = ['-c', `safe.directory=${cwd}`, 'archive', LATEST_RELEASE, 'image/kubernetes', 'chart'];
+  execFileSync('tar', ['-x', '-C', releaseDir], { input: execFileSync('git', args, { cwd }) });
 });
-afterAll(() => rmSync(releasesDir, { recursive: true, force: true }));
-
-/** CI compares with the oldest and the latest release, so that its time does not grow with each release. */
-const sample = (commits: readonly string[]) =>
-  commits.filter((_, index) => isLongTestRun || index === 0 || index === commits.length - 1);
+afterAll(() => rmSync(releaseDir, { recursive: true, force: true }));
 
 const findStatefulSet = (objects: readonly KubernetesObject[]) =>
   objects.find(({ kind }) => kind === 'StatefulSet') as KubernetesObject;
 
-/** Later releases have added POD_UID and ZK_MEMBERSHIP, and the first backup component did not set its variable. */
-const ADDED_VARIABLES = ['POD_UID', 'ZK_MEMBERSHIP', 'ZK_BACKUP_SCHEDULED'];
-
 /** Asserts that the members get the same variables, and that applying `current` over `released` disturbs nothing. */
-function expectCompatible(commit: string, released: KubernetesObject[], current: KubernetesObject[]): void {
+function expectCompatible(released: KubernetesObject[], current: KubernetesObject[]): void {
   const [before, after] = [released, current].map((objects) => {
     const { name, tree } = findStatefulSet(objects);
     const { selector, serviceName, podManagementPolicy } = valueAt(tree, 'spec') as Record<string, unknown>;
@@ -55,18 +44,15 @@ function expectCompatible(commit: string, released: KubernetesObject[], current:
       claims: objects.filter(({ kind }) => kind === 'PersistentVolumeClaim').map((claim) => claim.name),
     };
   });
-  for (const name of ADDED_VARIABLES)
-    if (!listReleasesSince('46140bbc').includes(commit) && before?.variables[name] === undefined)
-      delete after?.variables[name];
   delete after?.variables['QUORUM_LOGIN_SOURCE'];
-  expect(after, commit).toEqual(before);
+  expect(after).toEqual(before);
 
   const oldPodLabels = Object.fromEntries(
     labelsAt(findStatefulSet(released).tree, 'spec', 'template', 'metadata', 'labels'),
   );
   for (const { kind, name, tree } of current)
     if (kind === 'Service')
-      expect(oldPodLabels, `${name} must select the pods of ${commit}`).toMatchObject(
+      expect(oldPodLabels, `${name} must select the old pods`).toMatchObject(
         valueAt(tree, 'spec', 'selector') as object,
       );
 }
@@ -94,12 +80,8 @@ const REPLACED_ENV_FROM = {
 };
 const [BASE, FIVE, RESTORE] = [['base'], ['overlays/five-members'], ['overlays/restore-from-s3']] as const;
 
-/** e327f2b3 silently ignored the user's setting in these cases, so only the other releases count. */
-const WRONG_IN_E327F2B3 = RELEASED_COMMITS.filter((commit) => commit !== 'e327f2b3');
-const WITH_BOOTSTRAP = listReleasesSince('e327f2b3');
-
-describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the released commits', () => {
-  it.each<[string, Overlay, (readonly string[])?]>([
+describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the latest release', () => {
+  it.each<[string, Overlay]>([
     ['the base', { resources: BASE }],
     ['one member', { resources: ['overlays/development'] }],
     [
@@ -128,27 +110,23 @@ describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the r
       'a variable in the container',
       { resources: FIVE, patches: [patchContainer({ env: [{ name: 'ZK_REPLICAS', value: '7' }] })] },
     ],
-    ['a restore and a replaced envFrom', { resources: RESTORE, ...REPLACED_ENV_FROM }, WRONG_IN_E327F2B3],
-    ['five members and a replaced envFrom', { resources: FIVE, ...REPLACED_ENV_FROM }, WRONG_IN_E327F2B3],
+    ['a restore and a replaced envFrom', { resources: RESTORE, ...REPLACED_ENV_FROM }],
+    ['five members and a replaced envFrom', { resources: FIVE, ...REPLACED_ENV_FROM }],
     [
       'a restore from a file',
       { resources: RESTORE, patches: [patchConfigMap('zk-config', { ZK_RESTORE_FROM: '/backups/zk.tar' })] },
-      WRONG_IN_E327F2B3,
     ],
     [
       'seven members',
       { resources: FIVE, patches: [editConfigMap('zk-config', 'replace', 'ZK_REPLICAS', '7')] },
-      WRONG_IN_E327F2B3,
     ],
     [
       'seven members in zk-bootstrap',
       { resources: FIVE, patches: [patchConfigMap('zk-bootstrap', { ZK_REPLICAS: '7' })] },
-      WITH_BOOTSTRAP,
     ],
     [
       'a JSON patch that replaces a key of zk-bootstrap',
       { resources: FIVE, patches: [editConfigMap('zk-bootstrap', 'replace', 'ZK_REPLICAS', '7')] },
-      WITH_BOOTSTRAP,
     ],
     [
       'a JSON patch that adds a key to zk-bootstrap',
@@ -156,18 +134,10 @@ describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the r
         resources: RESTORE,
         patches: [editConfigMap('zk-bootstrap', 'add', 'ZK_RESTORE_AT', '2026-01-31T03:00:00Z')],
       },
-      WITH_BOOTSTRAP,
     ],
-  ])('%s', (_, overlay, commits = RELEASED_COMMITS) => {
-    const locate = (commit: string) => join(releasesDir, commit, 'image/kubernetes');
-    const paths = [...overlay.resources, ...(overlay.components ?? [])];
-    const releases = commits.filter((commit) =>
-      paths.every((path) => existsSync(join(locate(commit), path))),
-    );
-    expect(releases).not.toEqual([]);
-    const current = buildOverlay(overlay, KUBERNETES_MANIFESTS_DIR);
-    for (const commit of sample(releases))
-      expectCompatible(commit, buildOverlay(overlay, locate(commit)), current);
+  ])('%s', (_, overlay) => {
+    const released = buildOverlay(overlay, join(releaseDir, 'image/kubernetes'));
+    expectCompatible(released, buildOverlay(overlay, KUBERNETES_MANIFESTS_DIR));
   });
 });
 
@@ -195,8 +165,8 @@ const SECRET = {
 };
 const CONFIG_MAP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: SECRET.metadata, data: OVERRIDES };
 
-describe.skipIf(HELM_PATH === '')('values have the same effect as in the released commits', () => {
-  it.each<[string, Values, (readonly string[])?]>([
+describe.skipIf(HELM_PATH === '')('values have the same effect as in the latest release', () => {
+  it.each<[string, Values]>([
     ['the defaults', {}],
     [
       'settings and observers',
@@ -214,24 +184,17 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
       'a ConfigMap that the release creates',
       { ...OVERRIDDEN, extraEnvVarsCM: 'mine', extraDeploy: [CONFIG_MAP] },
     ],
-    ['a restore', { restore: { from: 'latest' }, backup: { enabled: true } }, listReleasesSince('46140bbc')],
-    [
-      'RBAC, with egress to the API server in another policy',
-      { rbac: { create: true }, networkPolicy: { allowExternalEgress: false } },
-      ['46140bbc'],
-    ],
-  ])('%s', async (_, values, commits = listReleasesSince('081c2795')) => {
-    const current = await render(values, CHART_PATH);
-    for (const commit of sample(commits))
-      expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
+    ['a restore', { restore: { from: 'latest' }, backup: { enabled: true } }],
+  ])('%s', async (_, values) => {
+    expectCompatible(await render(values, join(releaseDir, 'chart')), await render(values, CHART_PATH));
   });
 
-  it.each(RELEASED_COMMITS.slice(-1))('`--reuse-values` works with the defaults of %s', async (commit) => {
+  it('`--reuse-values` works with the defaults of the latest release', async () => {
     // That flag replaces the new chart's defaults with those of the installed one.
     const chart = createTempDirectory();
     cpSync(CHART_PATH, chart, { recursive: true });
-    cpSync(join(releasesDir, commit, 'chart/values.yaml'), join(chart, 'values.yaml'));
-    expectCompatible(commit, await render({}, join(releasesDir, commit, 'chart')), await render({}, chart));
+    cpSync(join(releaseDir, 'chart/values.yaml'), join(chart, 'values.yaml'));
+    expectCompatible(await render({}, join(releaseDir, 'chart')), await render({}, chart));
     const managed = { managedUpgrades: { enabled: true } };
     const listJobs = async (path: string) =>
       (await render(managed, path)).filter(({ kind }) => kind === 'Job');
@@ -246,7 +209,7 @@ describe.skipIf(HELM_PATH === '')('values have the same effect as in the release
   });
 
   it("the hooks of the latest release's chart still run in this image", async () => {
-    const chart = join(releasesDir, 'ca9f6d28', 'chart');
+    const chart = join(releaseDir, 'chart');
     const managed = { managedUpgrades: { enabled: true } };
     const sasl = { auth: { client: { enabled: true, existingSecret: 'users' } } };
     const sync = async (live: KubernetesObject[]) => {

@@ -1,15 +1,9 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createTempDirectory, runWithMergedOutput, writeShellScript } from '../../support/run-program.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const CI_FILES = 'test/e2e/ci-files.txt';
-const LISTED_FILES = [
-  'test/e2e/zookeeper/restore.test.ts',
-  'test/e2e/container/member.test.ts',
-  'test/e2e/cluster/helm.test.ts',
-];
 
 /**
  * Returns a shell script that replaces vitest. The script writes a JSON report that contains one test with the given
@@ -17,7 +11,8 @@ const LISTED_FILES = [
  */
 function stubVitest(status: string): string {
   const file = { name: 'a', status: 'passed', startTime: 0, endTime: 0 };
-  const report = { testResults: [{ ...file, assertionResults: [{ fullName: 'a test', status }] }] };
+  const meta = { memberStarts: 3, commandCalls: 2 };
+  const report = { testResults: [{ ...file, assertionResults: [{ fullName: 'a test', status, meta }] }] };
   return `for word; do case $word in --outputFile.json=*) echo '${JSON.stringify(report)}' >"\${word#*=}" ;; esac; done`;
 }
 
@@ -38,9 +33,7 @@ const PASSING_STUBS = {
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
   'test/e2e/cluster/helm.test.ts': '',
-  'test/e2e/cluster/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
-  'test/e2e/zookeeper/web-page.test.ts': '',
-  'test/e2e/zookeeper/restore.test.ts': '',
+  'test/e2e/cluster/nightly/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
   'path/npm': '',
   'path/apt-get': '',
   'path/micromamba': '',
@@ -65,8 +58,6 @@ async function runInCheckout(command: string, programs: Record<string, string | 
     cpSync(join(root, path), join(cwd, path));
   mkdirSync(join(cwd, 'src'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  mkdirSync(join(cwd, 'test/e2e'), { recursive: true });
-  writeFileSync(join(cwd, CI_FILES), ['# A comment', ...LISTED_FILES, ''].join('\n'));
   for (const [path, script] of Object.entries({ ...PASSING_STUBS, ...programs }))
     if (script !== null) writeShellScript(join(cwd, path), script);
   writeShellScript(join(cwd, 'path/node'), `exec ${process.execPath} "$@"`);
@@ -106,12 +97,13 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it('--remaining runs only the listed files with real servers and containers', async () => {
+  it.each([
+    ['--remaining', 2],
+    ['--all', 0],
+  ])('%s leaves out the nightly files of %i suites', async (flag, count) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
-    const { output } = await runInCheckout('scripts/test --remaining', {
-      'node_modules/.bin/vitest': vitest,
-    });
-    expect(output.match(/test\/e2e\/(zookeeper|container)\S*/g)).toEqual(LISTED_FILES.slice(0, 2));
+    const { output } = await runInCheckout(`scripts/test ${flag}`, { 'node_modules/.bin/vitest': vitest });
+    expect(output.match(/--exclude \S+nightly/g) ?? []).toHaveLength(count);
   });
 
   it.each([
@@ -121,7 +113,7 @@ describe('scripts/test', () => {
   ])('%s runs the cluster tests %j', async (command, names) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const run = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest }, { CI: 'true' });
-    expect([run.passed, run.output.match(/(?<=cluster\/)\w+(?=\.test)/g)?.toSorted()]).toEqual([true, names]);
+    expect([run.passed, run.output.match(/\w+(?=\.test\.ts)/g)?.toSorted()]).toEqual([true, names]);
   });
 
   it('--cluster builds no image of the previous release for tests that do not use it', async () => {
@@ -132,6 +124,7 @@ describe('scripts/test', () => {
   it('the script succeeds when every step and every test passes', async () => {
     const run = await runInCheckout('scripts/test --all', {});
     expect(run).toMatchObject({ passed: true, lastLine: '4 passed, 0 failed, 0 skipped' });
+    expect(run.output).toContain('a (3 member starts, 2 command calls)');
   });
 
   it.each([
@@ -198,12 +191,6 @@ describe('scripts/test', () => {
 });
 
 describe('.ci/run', () => {
-  it('every listed file exists, because vitest ignores a name that matches nothing', () => {
-    const files = readFileSync(join(root, CI_FILES), 'utf8').match(/^[^#\n].*/gm) ?? [];
-    expect(files).not.toEqual([]);
-    expect(files.filter((file) => !existsSync(join(root, file)))).toEqual([]);
-  });
-
   it('the CI script sets CI=true, and fails if any of its test runs fails', async () => {
     const run = await runInCheckout('.ci/run', {
       'scripts/test': `[ "$CI$1" != true--remaining ] || { echo "6 passed, 1 failed, 0 skipped"; exit 1; }
@@ -220,13 +207,13 @@ describe('.ci/run', () => {
     expect(summary).toMatch(/^DURATION \d+ s: in total\n\d+ passed.*$/m);
   });
 
-  it('each image is built once, and the cluster tests get it', async () => {
+  it('one image is built, and the cluster tests get it', async () => {
     const run = await runInCheckout('.ci/run', {
       'scripts/build-image': 'echo "BUILD $1 $2" >&2; echo zk-entrypoint:3.9',
       'scripts/cluster': `echo "$*"; ${PASSING_STUBS['scripts/cluster']}`,
     });
     expect(run).toMatchObject({ passed: true, output: expect.stringContaining('load zk-entrypoint:3.9 ') });
-    expect(run.output.match(/BUILD.*/g)).toEqual(['BUILD --engine podman', 'BUILD --target backup']);
+    expect(run.output.match(/BUILD.*/g)).toEqual(['BUILD --engine podman']);
   });
 
   it.for([

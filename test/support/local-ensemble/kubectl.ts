@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { counts } from './counts.ts';
 import type { LocalEnsemble } from './ensemble.ts';
 import type { Launcher } from './launch.ts';
 
@@ -82,6 +83,7 @@ export function createKubectlZk(
     );
   }
   return async (args: readonly string[], failAt = 'never') => {
+    counts.commandCalls += 1;
     const env = {
       PATH: `${directory}/bin:${process.env['PATH']}`,
       ROOT: directory,

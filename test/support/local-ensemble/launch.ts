@@ -46,6 +46,10 @@ export type Launcher = (spec: MemberSpec) => Command;
 const TICK_TIME_MS = 500;
 const HEAP_SIZE = '128m';
 
+export const QUORUM_PASSWORD = { ZK_QUORUM_USER: 'zk', ZK_QUORUM_PASSWORD: 'the password of the members' };
+/** The settings in which a new Helm release differs from the image. */
+export const CHART_DEFAULTS = { ZK_MEMBERSHIP: 'dynamic', ...QUORUM_PASSWORD };
+
 /** The values of ZK_HOME and JAVA_HOME. */
 export interface Installation {
   readonly zkHome: string;

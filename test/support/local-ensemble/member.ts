@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { interpretSrvrResult, type SrvrResult } from '../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
 import { waitOrThrow } from '../wait-or-throw.ts';
+import { counts } from './counts.ts';
 import type { Command, Launcher, LocalMemberAddress } from './launch.ts';
 import { buildProcessTags, listOwnedProcesses, type OwnedProcess, sendSignal } from './processes.ts';
 
@@ -67,6 +68,7 @@ export class LocalMember {
   /** Starts the member in its own process group, so that Ctrl-C in the terminal does not reach it. */
   start(overrides?: StartOverrides): void {
     const { file, args, env } = this.#buildCommand(overrides);
+    counts.memberStarts += 1;
     const outputFd = this.openOutput();
     const child = spawn(file, args, {
       cwd: this.directory,
@@ -91,6 +93,7 @@ export class LocalMember {
   /** Runs a zk-entrypoint command with the member's environment, as `kubectl exec` does. Throws if it hangs. */
   async run(commandArgs: readonly string[], overrides?: StartOverrides) {
     const { file, args, env } = this.#buildCommand(overrides);
+    counts.commandCalls += 1;
     const taggedEnv = { ...env, ...buildProcessTags(this.#options.ensembleDirectory) };
     const options = { env: taggedEnv, extendEnv: false, reject: false, timeout: HANG_TIMEOUT_MS } as const;
     // The command that starts the member ends with the argument `start`. Replace that argument with

@@ -15,6 +15,7 @@ import { watchLeaders } from './watch-leaders.ts';
 
 /** The run scales the ensemble to each of these sizes in turn, and then repeats the sequence. */
 const ENSEMBLE_SIZE_SEQUENCE = [3, 5, 3, 1, 3];
+const START_DELAYS_MS = [0, 0, 3_000, 15_000];
 const FAULTS_PER_RESIZE = 3;
 /** The faults that are injected while members join or leave. */
 const FAULT_KINDS = [
@@ -182,13 +183,18 @@ export class ElasticRun {
     const acknowledgedCountBefore = history.acknowledgedCount;
     const startedMs = Date.now();
     const abortController = new AbortController();
-    for (const member of cluster.members.slice(previousSize, size)) member.scaleUp();
+    // Pods start in any order, and some much later than others.
+    const starts = cluster.members.slice(previousSize, size).map(async (member) => {
+      await sleep(pickRandom(this.#random, START_DELAYS_MS));
+      member.scaleUp();
+    });
     const scaleDownInProgress = size < previousSize ? this.#shrink(size, abortController.signal) : undefined;
     const injectedFaultNames: string[] = [];
     for (let count = 0; count < FAULTS_PER_RESIZE; count += 1) {
       await sleep(this.#random() * 1_500);
       injectedFaultNames.push(await this.#injectRandomFault());
     }
+    await Promise.all(starts);
     await Promise.race([scaleDownInProgress, sleep(this.#convergeTimeoutMs)]);
     abortController.abort();
     await this.#waitForVoters(size);

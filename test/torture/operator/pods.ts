@@ -2,7 +2,11 @@ import { dirname, join } from 'node:path';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import { createLocalEnsemble, type LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
-import { createEntrypointLauncher, type Launcher } from '../../support/local-ensemble/launch.ts';
+import {
+  createEntrypointLauncher,
+  type Launcher,
+  QUORUM_PASSWORD,
+} from '../../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { stop } from '../../support/local-ensemble/member-actions.ts';
 import { readInstallation } from '../installation.ts';
@@ -47,6 +51,7 @@ export class Pods {
     const env = {
       JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
       SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0',
+      ...QUORUM_PASSWORD,
       ZK_MEMBERSHIP: membership,
       ZK_ENSEMBLE: servers.join(';'),
       ZK_EXTRA_CONFIG: 'preAllocSize=64',

@@ -21,7 +21,7 @@ export function printOutcome(outcome: TortureResult, flags: PrintOptions): numbe
 
 /** Writes table.md and torture.json to the directory of `--out`, if one was given. */
 export function writeReportFiles(outcome: TortureResult, flags: PrintOptions): void {
-  const { out, docs, print, ...options } = flags;
+  const { out, print, ...options } = flags;
   if (out === undefined) return;
   const { violations, writes, fromMs, toMs, faults: injectedFaults, exits, wipedVolumes } = outcome;
   const report = {
@@ -40,7 +40,6 @@ export function writeReportFiles(outcome: TortureResult, flags: PrintOptions): v
   writeFileSync(join(out, 'table.md'), `${formatFaultTable(outcome)}\n\n${formatSummary(outcome, flags)}\n`);
   writeFileSync(join(out, 'torture.json'), `${JSON.stringify(report, null, 2)}\n`);
   print(`wrote table.md and torture.json to ${out}`);
-  if (docs) print('--docs did not change the documentation, because docs/reliability.md no longer exists');
 }
 
 /** Prints the violations and the location of the logs, and returns the exit code. */
@@ -107,12 +106,18 @@ function describeDefects({ wipedVolumes }: TortureResult): string {
   return `\nVolumes wiped and resynchronized because of known ZooKeeper bugs: ${countDefects('gap')} with a gap in the transaction log (ZOOKEEPER-4712), ${countDefects('corrupt log')} with a transaction log that a full disk corrupted, ${countDefects('dirty snapshot')} with a snapshot of uncommitted writes.`;
 }
 
-function formatSummary(outcome: TortureResult, { seed, members, hasTls }: Flags): string {
+export function describeSecurity({ hasTls, hasPassword }: Flags): string {
+  const features = [hasTls && 'TLS', hasPassword && 'a password'].filter(Boolean);
+  return features.length === 0 ? '' : ` with ${features.join(' and ')}`;
+}
+
+function formatSummary(outcome: TortureResult, flags: Flags): string {
+  const { seed, members } = flags;
   const { writes, faults, exits, fromMs, toMs, violations } = outcome;
   const minutesText = ((toMs - fromMs) / 60_000).toFixed(1);
   const formatCount = (value: number) => value.toLocaleString('en');
   return [
-    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}${hasTls ? ' with TLS' : ''}: ${faults.length} faults in ${minutesText} minutes,`,
+    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}${describeSecurity(flags)}: ${faults.length} faults in ${minutesText} minutes,`,
     `${formatCount(exits.length)} container exits, ${formatCount(writes.acknowledged)} acknowledged writes, ${formatCount(writes.unknown)} writes without a response.`,
     formatSyncCounts(outcome.syncs),
     `Violations: ${violations.length}.${describeDefects(outcome)}`,

@@ -26,13 +26,9 @@ describe('the command line of the fault-injection test', () => {
 });
 
 it.each([
-  [[], undefined],
-  [['--out', 'reports'], 'reports'],
-  [['--docs'], '.cache/torture'],
-  [['--docs', '--out', 'reports'], 'reports'],
-])(
-  'the flags --out and --docs determine the directory to which the report is written (flags: %j; directory: %s)',
-  (args, out) => {
-    expect(readFlags(args)).toMatchObject({ out });
-  },
-);
+  [['--seed', '3'], { hasPassword: false, hasTls: false }],
+  [['--seed', '4'], { hasPassword: true, hasTls: false }],
+  [['--seed', '5', '--elastic'], { hasPassword: true, hasTls: true }],
+  [['--seed', '3', '--tls'], { hasPassword: true, hasTls: true }],
+  [['--out', 'reports'], { out: 'reports' }],
+])('the flags %j choose %j', (args, chosen) => expect(readFlags(args)).toMatchObject(chosen));

@@ -17,6 +17,7 @@ import { poll } from '../../../support/poll.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
+  IMAGE_DEFAULTS,
   startMembers,
   waitForServingMembers,
 } from '../../../support/real-members.ts';
@@ -233,7 +234,7 @@ afterAll(async () => {
  * kills all members. The volume of the first member is then copied for the test cases.
  */
 async function createFixture(size: number, values: number): Promise<Fixture> {
-  const ensemble = await createLocalEnsemble({ size, launch: createEntrypointLaunch() });
+  const ensemble = await createLocalEnsemble({ size, launch: createEntrypointLaunch(IMAGE_DEFAULTS) });
   const { members } = ensemble;
   const [member] = members as [LocalMember];
   for (let start = 0; start < Math.max(1, values); start += 1) {
@@ -370,7 +371,7 @@ afterEach(() => ensemble?.close());
 it.skipIf(!isVersionAtLeast('3.5.0'))(
   'a former leader whose initial snapshot file is empty starts and syncs from the other members',
   async () => {
-    const started = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    const started = await startMembers({ size: 3, launch: createEntrypointLaunch(IMAGE_DEFAULTS) });
     ensemble = started;
     const leader = await started.leader();
     await expect.poll(() => readMemberStateFile(leader).members).toEqual([1, 2, 3]);

@@ -27,6 +27,7 @@ import {
   getTestJavaHome,
   getTestZooKeeperHome,
   getTestZooKeeperVersion,
+  IMAGE_DEFAULTS,
   waitForServingMembers,
 } from '../../../support/real-members.ts';
 import { WRITES, waitUntilInSync, writeBelow } from './log-gap-writes.ts';
@@ -53,7 +54,10 @@ function signalJvm(signal: 'SIGSTOP' | 'SIGCONT', ...members: readonly LocalMemb
  */
 async function setUp(variables: Variables) {
   const launch: Launcher = (spec) => {
-    const command = createEntrypointLaunch(spec.id === 3 ? variables : { ZK_EXTENSION: 'false' })(spec);
+    const command = createEntrypointLaunch({
+      ...IMAGE_DEFAULTS,
+      ...(spec.id === 3 ? variables : { ZK_EXTENSION: 'false' }),
+    })(spec);
     return { ...command, env: { ...command.env, ZK_ENSEMBLE: `${command.env['ZK_ENSEMBLE']}:observer` } };
   };
   const ensemble = await createLocalEnsemble({ size: 4, launch });
@@ -155,7 +159,7 @@ const CASES: Record<string, (variables: Variables) => Promise<number>> = {
   },
 
   async 'a restore, and a member whose old zxid also occurs in the archive'(variables) {
-    const launch = createEntrypointLaunch(variables);
+    const launch = createEntrypointLaunch({ ...IMAGE_DEFAULTS, ...variables });
     const ensemble = await createLocalEnsemble({ size: 3, launch });
     onTestFinished(() => ensemble.close());
     const [first, second, third] = ensemble.members;

@@ -9,7 +9,11 @@ import { createLocalEnsemble, type LocalEnsemble } from '../../../support/local-
 import type { LocalMember } from '../../../support/local-ensemble/member.ts';
 import { cutPower, stop, write } from '../../../support/local-ensemble/member-actions.ts';
 import { findMissingWrites } from '../../../support/local-ensemble/writer.ts';
-import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  getTestZooKeeperHome,
+  IMAGE_DEFAULTS,
+} from '../../../support/real-members.ts';
 import { WRITES, waitUntilInSync, writeBelow } from './log-gap-writes.ts';
 
 const POLL = { timeout: 60_000 };
@@ -33,7 +37,11 @@ afterEach(async () => {
 async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: string): Promise<number> {
   const created = await createLocalEnsemble({
     size: 3,
-    launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extraConfig, ZK_EXTENSION: 'false' }),
+    launch: createEntrypointLaunch({
+      ...IMAGE_DEFAULTS,
+      ZK_EXTRA_CONFIG: extraConfig,
+      ZK_EXTENSION: 'false',
+    }),
   });
   ensemble = created;
   const [first, second, third] = created.members;

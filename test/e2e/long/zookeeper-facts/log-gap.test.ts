@@ -11,6 +11,7 @@ import {
   buildTestExtension,
   createEntrypointLaunch,
   getTestZooKeeperHome,
+  IMAGE_DEFAULTS,
 } from '../../../support/real-members.ts';
 
 const SERVING = { timeoutMs: 60_000 };
@@ -72,7 +73,7 @@ async function zxid({ host, port }: LocalMember): Promise<string | undefined> {
 async function missingAfterwards(env: Readonly<Record<string, string>>): Promise<number[]> {
   ensemble = await createLocalEnsemble({
     size: 5,
-    launch: createEntrypointLaunch(env),
+    launch: createEntrypointLaunch({ ...IMAGE_DEFAULTS, ...env }),
   });
   const five = ensemble.members as unknown as Five;
   const [one, two, three, four, last] = five;

@@ -18,6 +18,7 @@ import {
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
   getTestZooKeeperVersion,
+  IMAGE_DEFAULTS,
   takesSnapshotAtStart,
   waitForMemberLog,
   waitForServingMembers,
@@ -168,7 +169,7 @@ describe('failures of plain ZooKeeper that the safety checks of zk-entrypoint pr
   it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
     'the data loss that ZK-VOLUME-028 prevents is real: an acknowledged write is lost if the server list grows and then shrinks before the new members have synced',
     async () => {
-      const ensemble = await createLocalEnsemble({ size: 4, launch: createEntrypointLaunch() });
+      const ensemble = await createLocalEnsemble({ size: 4, launch: createEntrypointLaunch(IMAGE_DEFAULTS) });
       ensembles.push(ensemble);
       const [one, two, three, four] = ensemble.members;
       one.start({ memberAddresses: ensemble.memberAddresses.slice(0, 1) });
