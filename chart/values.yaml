@@ -375,9 +375,12 @@ persistence:
   # The access modes of the PVCs.
   # schema: {items: {enum: [ReadWriteOnce, ReadWriteOncePod, ReadWriteMany]}, minItems: 1}
   accessModes: [ReadWriteOnce]
-  # The size of each data PVC.
+  # The size with which each data PVC is created. Kubernetes does not let it change, so grow the PVCs with `expandTo`.
   # schema: {pattern: "^[0-9.]+[kKMGTPEi]*$"}
   size: 20Gi
+  # The size to which the controller of `managedUpgrades` grows the data PVCs, including those of later members.
+  # schema: {pattern: "^([0-9]+([.][0-9]+)?(k|[MGTPE]|[KMGTPE]i))?$"}
+  expandTo: ""
   # Annotations for the PVCs.
   # schema: {type: object, additionalProperties: {type: string}}
   annotations: {}
@@ -391,9 +394,12 @@ persistence:
     # Whether to create a separate PVC for the transaction log, mounted at `dataLogDir`. Enable it only for members that
     # have no data yet.
     enabled: false
-    # The size of each transaction log PVC.
+    # The size with which each transaction log PVC is created.
     # schema: {pattern: "^[0-9.]+[kKMGTPEi]*$"}
     size: 8Gi
+    # The size to which the controller grows the transaction log PVCs.
+    # schema: {pattern: "^([0-9]+([.][0-9]+)?(k|[MGTPE]|[KMGTPE]i))?$"}
+    expandTo: ""
     # The StorageClass of the transaction log PVCs. The default is that of the data PVCs.
     storageClass: ""
     # A label selector for the PersistentVolumes that the transaction log PVCs may bind to.

@@ -47,6 +47,7 @@
     "ingress" (empty $values.networkPolicy.enabled | ternary nil (include "zk-entrypoint.ingressRules" . | fromYamlArray)))
   "storage" (dict
     "enabled" $values.persistence.enabled "existingClaim" $values.persistence.existingClaim "hasLogVolume" $values.persistence.dataLogDir.enabled)
+  "expandTo" (include "zk-entrypoint.expansion" . | fromJson).sizes
   "immutable" (include "zk-entrypoint.immutableValues" . | fromJson)
   "caSteps" (join "," $caSteps) | toJson }}
 {{- end }}
@@ -70,4 +71,19 @@
 {{- end }}
 {{- end }}
 {{- toJson $all }}
+{{- end }}
+
+{{- /* The sizes of `expandTo` by claim template, and the rules that a Role needs for them, as JSON. */}}
+{{- define "zk-entrypoint.expansion" -}}
+{{- $sizes := dict }}
+{{- $rules := list }}
+{{- range $name, $claim := dict "data" .Values.persistence "data-log" .Values.persistence.dataLogDir }}
+{{- if and $claim.enabled $claim.expandTo }}
+{{- $_ := set $sizes $name $claim.expandTo }}
+{{- $names := include "zk-entrypoint.memberPods" $ | fromJsonArray | join (printf " %s-" $name) | print $name "-" | splitList " " }}
+{{- $rule := dict "apiGroups" (list "") "resources" (list "persistentvolumeclaims") }}
+{{- $rules = concat $rules (list (merge (dict "verbs" (list "list")) $rule) (merge (dict "verbs" (list "patch") "resourceNames" $names) $rule)) }}
+{{- end }}
+{{- end }}
+{{- dict "sizes" $sizes "rules" (uniq $rules) | toJson }}
 {{- end }}

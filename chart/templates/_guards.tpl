@@ -28,6 +28,9 @@
 {{- if and $values.persistence.existingClaim (gt (add $values.replicaCount $values.observers.replicaCount) 1) }}
 {{- $problems = append $problems "persistence.existingClaim supports only one member, because servers that share a volume corrupt its data: remove it, or set replicaCount: 1 without observers" }}
 {{- end }}
+{{- if and (include "zk-entrypoint.expansion" . | fromJson).sizes (or (not $values.managedUpgrades.enabled) $values.persistence.existingClaim) }}
+{{- $problems = append $problems "persistence.expandTo and persistence.dataLogDir.expandTo require managedUpgrades.enabled, and do not apply to persistence.existingClaim: remove them, and patch the PVCs yourself (docs/operations.md#expand-a-volume)" }}
+{{- end }}
 {{- if and $values.persistence.dataLogDir.enabled (or (not $values.persistence.enabled) $values.persistence.existingClaim) }}
 {{- $problems = append $problems "persistence.dataLogDir.enabled requires persistence.enabled and cannot be combined with persistence.existingClaim" }}
 {{- end }}

@@ -23,6 +23,9 @@
 {{- range $side, $step := include "zk-entrypoint.caSteps" $root | fromJson }}
 {{- $_ := set $annotations (printf "zk-entrypoint/%s-ca-step" $side) $step }}
 {{- end }}
+{{- with (include "zk-entrypoint.expansion" $root | fromJson).sizes }}
+{{- $_ := set $annotations "zk-entrypoint/expand-to" (toJson .) }}
+{{- end }}
 {{- if $values.managedUpgrades.enabled }}
 {{- $strategy = dict "type" "OnDelete" }}
 {{- $_ := set $annotations "zk-entrypoint/checksum" .checksum }}

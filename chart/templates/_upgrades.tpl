@@ -53,7 +53,7 @@ rules:
   - { apiGroups: [""], resources: [pods, events], verbs: [list] }
   # A WebSocket needs get, and in newer versions of Kubernetes also create.
   - { apiGroups: [""], resources: [pods/exec], resourceNames: {{ include "zk-entrypoint.memberPods" .root }}, verbs: [create, get] }
-  {{- range .rules }}
+  {{- range concat .rules (include "zk-entrypoint.expansion" .root | fromJson).rules }}
   - {{ toJson . }}
   {{- end }}
 ---

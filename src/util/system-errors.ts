@@ -23,7 +23,11 @@ export const systemErrors: Readonly<
     'mount a writable volume there, or check the log of the node if it was writable before (a device error makes a volume read-only)',
     'Read-only file system',
   ],
-  ENOSPC: ['is on a full file system', 'free space on that volume or expand it', 'No space left on device'],
+  ENOSPC: [
+    'is on a full file system',
+    'free space on that volume or expand it (in the chart, with persistence.expandTo)',
+    'No space left on device',
+  ],
   EDQUOT: [
     'is on a file system with an exhausted quota',
     'free space under that quota or raise it',

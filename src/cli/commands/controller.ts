@@ -1,3 +1,4 @@
+import { expandVolumes } from '../../controller/expand-volumes.ts';
 import { runInPod } from '../../controller/io/pod-session.ts';
 import { runController } from '../../controller/run.ts';
 import { getControllerName } from '../../operations/upgrade-status/release.ts';
@@ -12,14 +13,17 @@ const READY_FILE = '/dev/shm/ready';
 /** Runs `zk-entrypoint controller`. */
 export function controller(name: string, { observers = 0, timeout }: FlagsOf<'controller'>): Promise<number> {
   return runInPod(name, printLines, (session) =>
-    runController(session, {
-      name,
-      checksum: process.env['UPGRADE_CHECKSUM'] ?? '',
-      hasObservers: observers > 0,
-      timeoutMs: timeout,
-      writeRecord: (record) =>
-        session.cluster.mergePatch('configmaps', getControllerName(name), formatRecordPatch(record)),
-      markReady: () => replaceFileSync(READY_FILE, '', 0o644),
-    }),
+    Promise.race([
+      expandVolumes(session, name, timeout),
+      runController(session, {
+        name,
+        checksum: process.env['UPGRADE_CHECKSUM'] ?? '',
+        hasObservers: observers > 0,
+        timeoutMs: timeout,
+        writeRecord: (record) =>
+          session.cluster.mergePatch('configmaps', getControllerName(name), formatRecordPatch(record)),
+        markReady: () => replaceFileSync(READY_FILE, '', 0o644),
+      }),
+    ]),
   );
 }

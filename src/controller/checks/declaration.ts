@@ -1,5 +1,6 @@
 /** What a revision of the chart wants (chart/templates/_declaration.tpl). */
 import * as v from 'valibot';
+import { SizesSchema } from '../../operations/cluster/volume-sizes.ts';
 
 const textMap = v.record(v.string(), v.string());
 
@@ -40,6 +41,8 @@ export const ChartDeclarationSchema = v.object({
   }),
   /** The values that decide which volumes the members have. */
   storage: v.object({ enabled: v.boolean(), existingClaim: v.string(), hasLogVolume: v.boolean() }),
+  /** The sizes to which the controller grows the PVCs. */
+  expandTo: SizesSchema,
   /** The values that end up in immutable fields, by path. The StatefulSets record them too. */
   immutable: v.record(v.string(), v.unknown()),
   /** The steps of the private CAs, as in `client=0,quorum=2`. */

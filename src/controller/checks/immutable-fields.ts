@@ -1,15 +1,11 @@
 /** Helm applies a StatefulSet after most other objects, so an upgrade that the API server rejects has already changed those. */
-import { parseMemoryQuantity } from '../../manifest/objects/yaml-value.ts';
 import { getName, type Pod, type StatefulSet } from '../../operations/cluster/resources.ts';
+import { CLAIM_PATHS, countBytes } from '../../operations/cluster/volume-sizes.ts';
 import { isObject, parseJson } from '../../util/json.ts';
 import { type ChartDeclaration, KEEP_VALUES, NAME_LABEL } from './declaration.ts';
 import { listOwnClaims, type Observed } from './running.ts';
 
 const RECORD_ANNOTATION = 'zk-entrypoint/immutable-values';
-const CLAIM_PATHS: Readonly<Record<string, string>> = {
-  data: 'persistence',
-  'data-log': 'persistence.dataLogDir',
-};
 
 /** Values by their path. */
 type Values = Readonly<Record<string, unknown>>;
@@ -76,14 +72,10 @@ function normalize(value: unknown): string {
   return JSON.stringify(value ?? '', sortKeys).replace(/^\{\}$/, '""');
 }
 
-/** The API server rewrites a size, as from `1.5Gi` to `1536Mi`. */
-function countBytes(size: unknown): unknown {
-  const bytes = parseMemoryQuantity(String(size));
-  return bytes === undefined ? size : Math.round(bytes);
-}
-
 function fitsField(path: string, field: unknown, value: unknown, recorded: unknown): boolean {
-  if (path.endsWith('.size')) return countBytes(field) === countBytes(value);
+  // The API server rewrites a size, as from `1.5Gi` to `1536Mi`.
+  if (path.endsWith('.size'))
+    return field === value || Math.round(countBytes(String(field))) === Math.round(countBytes(String(value)));
   if (!/\.(labels|annotations)$/.test(path)) return normalize(field) === normalize(value);
   // Keys that never came from the values are the work of a post-renderer.
   const [has, wants, had] = [field, value, recorded].map((map) => (isObject(map) ? map : {}));
@@ -102,6 +94,23 @@ function findFieldValues({ immutable }: ChartDeclaration, set: StatefulSet): Val
     return !isUnchanged && !fitsField(path, field, immutable[path], record?.[path]);
   });
   return Object.fromEntries(changed);
+}
+
+/** Names the value that grows a volume, if the user has tried its `size`. */
+function describeExpansion(
+  { immutable, valuePrefix, isManaged }: ChartDeclaration,
+  values: Values,
+): string[] {
+  const needs = isManaged ? '' : `, which needs ${valuePrefix}managedUpgrades.enabled`;
+  return Object.entries(values)
+    .filter(
+      ([path, size]) =>
+        path.endsWith('.size') && countBytes(String(size)) < countBytes(String(immutable[path])),
+    )
+    .map(
+      ([path]) =>
+        `  To grow the volumes, also set ${valuePrefix}${path.replace(/size$/, 'expandTo')}=${immutable[path]}${needs}.`,
+    );
 }
 
 function describeSteps(set: StatefulSet, paths: string): string {
@@ -127,7 +136,9 @@ export function checkImmutableFields(wanted: ChartDeclaration, { running }: Obse
       ([path, value]) => `    ${wanted.valuePrefix}${path}: ${JSON.stringify(value)}`,
     );
     const problem = `${paths} would change ${effect}. To leave them as they are, ${KEEP_VALUES}, or set:`;
-    return paths === '' ? [] : [[problem, ...lines, describeWayOn(paths)].join('\n')];
+    return paths === ''
+      ? []
+      : [[problem, ...lines, ...describeExpansion(wanted, values), describeWayOn(paths)].join('\n')];
   };
   const { voters, sets, pods } = running;
   const volumeValues = voters

@@ -8,6 +8,7 @@ import { checkPassword } from './password.ts';
 import { checkProtections } from './protections.ts';
 import { checkHandover, checkScaledReplicas } from './replacement.ts';
 import type { Observed } from './running.ts';
+import { checkVolumeSizes } from './volumes.ts';
 
 const CHECKS: readonly ((wanted: ChartDeclaration, observed: Observed) => string[])[] = [
   checkRename,
@@ -16,6 +17,7 @@ const CHECKS: readonly ((wanted: ChartDeclaration, observed: Observed) => string
   checkClosedPorts,
   checkPassword,
   checkImmutableFields,
+  checkVolumeSizes,
   checkHandover,
   checkScaledReplicas,
   checkAuthorities,

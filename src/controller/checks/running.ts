@@ -31,6 +31,8 @@ export interface Observed extends Resources {
   readonly running: Running | undefined;
   /** For each member that has answered, whether it has read the generated password. */
   readonly hasPassword: ReadonlyMap<string, boolean>;
+  /** For each PVC that a dry run could not expand, the API server's reason. */
+  readonly refusedExpansions: ReadonlyMap<string, string>;
 }
 
 /** The StatefulSet that has this pod, or that would adopt it. */

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { getName } from '../../operations/cluster/resources.ts';
 import { isRunning } from '../../operations/cluster/select-ensemble.ts';
+import { listExpansions, listVolumes } from '../../operations/cluster/volume-sizes.ts';
 import {
   addOutcome,
   ForbiddenError,
@@ -18,13 +19,14 @@ import { type ChartDeclaration, ChartDeclarationSchema, RELEASE_LABEL } from '..
 import { listProblems } from '../checks/list-problems.ts';
 import { GENERATED_USER, needsNewPassword, readsSecret } from '../checks/password.ts';
 import { findRunning, getSettingsName, type Observed, type Running } from '../checks/running.ts';
+import { requestExpansions, type VolumeSession } from '../expand-volumes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 import { checkRemovedClaims, checkSize, RETRY_OPTIONS } from './size.ts';
 
 const EXEC_TIMEOUT_MS = 15_000;
 
-export interface HookSession extends Session {
-  readonly cluster: Session['cluster'] & {
+export interface HookSession extends VolumeSession {
+  readonly cluster: VolumeSession['cluster'] & {
     createSecret(name: string, data: Record<string, string>, labels?: Record<string, string>): Promise<void>;
   };
 }
@@ -54,7 +56,7 @@ async function askForPassword(session: Session, { password }: ChartDeclaration, 
   return new Map(answers.flat());
 }
 
-async function observe(session: Session, wanted: ChartDeclaration): Promise<Observed> {
+async function observe(session: VolumeSession, wanted: ChartDeclaration): Promise<Observed> {
   const { cluster } = session;
   const { name, release, password } = wanted;
   const listed = await cluster.get(['statefulsets', 'pods', 'services', 'networkpolicies']);
@@ -67,13 +69,18 @@ async function observe(session: Session, wanted: ChartDeclaration): Promise<Obse
   const { secrets } = await cluster.get(['secrets'], {
     names: [password.secret, ...listAuthoritySecrets(wanted)],
   });
-  const resources = { ...listed, pods, configmaps, secrets };
+  const { persistentvolumeclaims } =
+    Object.keys(wanted.expandTo).length > 0 ? await cluster.get(['persistentvolumeclaims']) : listed;
+  const resources = { ...listed, pods, configmaps, secrets, persistentvolumeclaims };
   const running = findRunning(wanted, resources);
   const hasPassword = running?.name === name ? await askForPassword(session, wanted, running) : new Map();
-  return { ...resources, running, hasPassword };
+  const volumes = listVolumes(running?.name === name ? running.pods : [], persistentvolumeclaims);
+  const expansions = listExpansions(volumes, wanted.expandTo);
+  const refusedExpansions = await requestExpansions(session, expansions, { isDryRun: true });
+  return { ...resources, running, hasPassword, refusedExpansions };
 }
 
-function observeWithRetry(session: Session, wanted: ChartDeclaration): Promise<Observed> {
+function observeWithRetry(session: VolumeSession, wanted: ChartDeclaration): Promise<Observed> {
   return retryPassingErrors(session, wanted.name, () => observe(session, wanted), RETRY_OPTIONS);
 }
 
@@ -120,7 +127,7 @@ export function explainRefusedRollback(session: Session, release: string): (erro
 }
 
 /** Refuses only a rollback that would lock out clients or members, or delete PVCs that the ensemble needs. */
-export async function compareRollback(session: Session, wanted: ChartDeclaration): Promise<void> {
+export async function compareRollback(session: VolumeSession, wanted: ChartDeclaration): Promise<void> {
   const check = async () => {
     if (wanted.caSteps !== '') refuseIfAny(checkAuthorities(wanted, await observeWithRetry(session, wanted)));
     if (wanted.deletesScaledClaims) await checkRemovedClaims(session, wanted.name, wanted);

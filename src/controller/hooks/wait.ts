@@ -7,6 +7,8 @@ import { getControllerName, readDeclaration } from '../../operations/upgrade-sta
 import { isSameRecord, readRecord } from '../../operations/upgrade-status/roll-out-record.ts';
 import { PATIENCE_MS, type StepProblem } from '../../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { describeRefusals } from '../checks/volumes.ts';
+import { observeVolumes, requestExpansions, type VolumeSession } from '../expand-volumes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -32,8 +34,8 @@ async function waitFor(
   }
 }
 
-/** Returns once the controller has rolled out the StatefulSets as they are now. */
-export async function waitForController(session: Session, name: string): Promise<void> {
+/** Returns once the controller has rolled out the StatefulSets as they are now, and has requested the size of their PVCs. */
+export async function waitForController(session: VolumeSession, name: string): Promise<void> {
   const controller = getControllerName(name);
   const log = formatCommand(session, `kubectl logs deployment/${controller}`);
   session.print(`waiting for the Deployment ${controller}; its log: ${log}`);
@@ -48,8 +50,12 @@ export async function waitForController(session: Session, name: string): Promise
       return { kind: 'failed', lines: [`a later upgrade or a rollback has changed the StatefulSet ${name}`] };
     const record = await readRecord(session, name);
     // The next stage of a CA would count as a jump until this one is recorded.
-    if (record?.version === version && record.state === 'complete' && (record.caSteps ?? '') === caSteps)
-      return 'done';
+    if (record?.version === version && record.state === 'complete' && (record.caSteps ?? '') === caSteps) {
+      const { expansions = [] } = (await observeVolumes(session, name)) ?? {};
+      if (expansions.length === 0) return 'done';
+      const lines = describeRefusals(await requestExpansions(session, expansions, { isDryRun: true }));
+      if (lines.length > 0) return { kind: 'failed', lines };
+    }
     if (record?.version === version && record.state === 'failed' && !isSameRecord(record, earlier))
       return {
         kind: 'failed',

@@ -11,6 +11,7 @@ import {
 import { markEnd } from '../../operations/end-marker.ts';
 import {
   ADMISSION_DENIAL,
+  type ChangeOptions,
   type Cluster,
   ForbiddenError,
   InterruptedError,
@@ -41,6 +42,7 @@ const TYPES: Partial<Record<ResourceType, { readonly api: string; readonly kind:
   deployments: { api: '/apis/apps/v1', kind: 'Deployment' },
   configmaps: { api: '/api/v1', kind: 'ConfigMap' },
   secrets: { api: '/api/v1', kind: 'Secret' },
+  persistentvolumeclaims: { api: '/api/v1', kind: 'PersistentVolumeClaim' },
   services: { api: '/api/v1', kind: 'Service' },
   networkpolicies: { api: '/apis/networking.k8s.io/v1', kind: 'NetworkPolicy' },
   events: { api: '/api/v1', kind: 'Event' },
@@ -62,7 +64,12 @@ interface ApiOptions {
 type TextMap = Readonly<Record<string, string>>;
 
 export interface ApiCluster extends Cluster {
-  mergePatch(type: 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
+  mergePatch(
+    type: 'jobs' | 'configmaps' | 'persistentvolumeclaims',
+    name: string,
+    patch: object,
+    options?: ChangeOptions,
+  ): Promise<void>;
   /** Keeps a Secret that already exists. */
   createSecret(name: string, stringData: TextMap, labels?: TextMap): Promise<void>;
 }
@@ -224,10 +231,10 @@ export function connectFromPod({
         );
       }
     },
-    async mergePatch(type, name, patch) {
+    async mergePatch(type, name, patch, { isDryRun } = {}) {
       await send({
         method: 'PATCH',
-        path: `${locate(type)}/${name}`,
+        path: `${locate(type)}/${name}${isDryRun ? '?dryRun=All' : ''}`,
         headers: { 'content-type': 'application/merge-patch+json' },
         body: JSON.stringify(patch),
         isRepeatable: true,

@@ -23,7 +23,7 @@ export const storageCodes = {
     title: 'The disk is almost full',
     cause:
       'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes its reserve file, which holds disk space for such emergencies (see `ZK_DISK_RESERVE`). If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
-    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Its `before-restore-*` subdirectories hold the data from before a restore, so keep them if you may want to undo that restore. Do not delete snapshots or transaction logs by hand.',
+    fix: 'Expand the PVC (in the chart, with `persistence.expandTo`), or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Its `before-restore-*` subdirectories hold the data from before a restore, so keep them if you may want to undo that restore. Do not delete snapshots or transaction logs by hand.',
   },
   'ZK-VOLUME-001': {
     severity: 'error',

@@ -86,7 +86,10 @@ function diagnoseFullVolumes({ members }: EnsembleStatus): Diagnosis | undefined
   if (names.length === 0 || members.every(({ problems }) => problems.length === 0)) return undefined;
   return {
     cause: `There is no space left on the ${names.length === 1 ? 'volume' : 'volumes'} of ${names.join(', ')}.`,
-    next: { text: 'expand each full volume, after which its member starts again by itself', commands: [] },
+    next: {
+      text: 'expand each full volume (in the chart, with persistence.expandTo), after which its member starts again by itself',
+      commands: [],
+    },
   };
 }
 

@@ -146,6 +146,16 @@ const claimSpec = v.nullish(
   {},
 );
 
+const ClaimSchema = v.object({
+  kind: v.literal('PersistentVolumeClaim'),
+  metadata,
+  spec: claimSpec,
+  status: v.nullish(
+    v.object({ phase: text, capacity: v.nullish(v.object({ storage: text }), {}), conditions }),
+    {},
+  ),
+});
+
 const StatefulSetSchema = v.object({
   kind: v.literal('StatefulSet'),
   metadata,
@@ -213,7 +223,7 @@ const ResourceSchema = v.variant('kind', [
     metadata,
     spec: v.object({ podSelector: anyMap, policyTypes: list(v.string()), ingress: list(v.unknown()) }),
   }),
-  v.object({ kind: v.literal('PersistentVolumeClaim'), metadata, spec: claimSpec }),
+  ClaimSchema,
   v.object({ kind: v.literal('StorageClass'), metadata }),
   v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
   v.object({ kind: v.literal('Node'), metadata, status: v.nullish(v.object({ conditions }), {}) }),
@@ -231,6 +241,7 @@ const ResourceSchema = v.variant('kind', [
 type Resource = v.InferOutput<typeof ResourceSchema>;
 export type Pod = v.InferOutput<typeof PodSchema>;
 export type StatefulSet = v.InferOutput<typeof StatefulSetSchema>;
+export type Claim = v.InferOutput<typeof ClaimSchema>;
 export type Job = v.InferOutput<typeof JobSchema>;
 export type Deployment = v.InferOutput<typeof DeploymentSchema>;
 export type JobTemplate = v.InferOutput<typeof JobTemplateSchema>;

@@ -18,6 +18,7 @@ import {
   loadEnsemble,
   MissingEnsembleError,
 } from '../../operations/cluster/select-ensemble.ts';
+import { describeGrowingVolumes } from '../../operations/cluster/volume-sizes.ts';
 import {
   addOutcome,
   type ExecResult,
@@ -145,6 +146,7 @@ async function printStatus(
     formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
       ...(await describeMissingMember(session, ensemble, ensemble.workloads.statefulSets)),
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),
+      ...(await describeGrowingVolumes(session, ensemble.pods, ensemble.workloads.statefulSets)),
       ...(await describeAuthorities(session, ensemble, ensemble.workloads.statefulSets)),
       ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
       ...(await describeController(session, ensemble.statefulSet, ensemble.workloads)),

@@ -232,6 +232,6 @@ function createLowSpaceFinding(directory: string): Finding {
     problem:
       'the volume is low on free space or inodes, and no more snapshots or transaction logs can be purged yet',
     remedy:
-      'expand the volume, or delete files that ZooKeeper does not need, such as those in zk-entrypoint.set-aside, but keep before-restore-* if you may want to undo a restore (a member stops when its volume is full, and starts again when there is space)',
+      'expand the volume (in the chart, with persistence.expandTo), or delete files that ZooKeeper does not need, such as those in zk-entrypoint.set-aside, but keep before-restore-* if you may want to undo a restore (a member stops when its volume is full, and starts again when there is space)',
   });
 }

@@ -142,7 +142,7 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
     replaceValues(before, { ...before, ...after }, ...changes);
 
   it.each<[Values, Values, string, string]>([
-    [{}, { 'persistence.size': '40Gi' }, 'persistence.size: "20Gi"', 'Expand a volume'],
+    [{}, { 'persistence.size': '40Gi' }, 'persistence.size: "20Gi"', 'persistence.expandTo=40Gi'],
     [{}, { 'persistence.storageClass': 'fast' }, 'persistence.storageClass: ""', '--cascade=orphan'],
     [
       { 'persistence.storageClass': '-' },

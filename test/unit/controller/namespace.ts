@@ -13,6 +13,7 @@ const KINDS = {
   networkpolicies: 'NetworkPolicy',
   configmaps: 'ConfigMap',
   secrets: 'Secret',
+  persistentvolumeclaims: 'PersistentVolumeClaim',
 };
 /** Stands for the environment with which a container has started. */
 const STARTED_WITH = 'has-password';
@@ -28,6 +29,24 @@ export function createSecret(name: string, files: Record<string, string> = {}) {
   const data = Object.fromEntries(Object.entries(files).map(([key, text]) => [key, btoa(text)]));
   return { kind: 'Secret', metadata: { name }, data };
 }
+
+/** A bound PVC. The StorageClass `fixed` cannot expand it. */
+export function createClaim(
+  name: string,
+  request: string,
+  capacity = request,
+  storageClassName = 'standard',
+) {
+  return {
+    kind: 'PersistentVolumeClaim',
+    metadata: { name },
+    spec: { storageClassName, resources: { requests: { storage: request } } },
+    status: { phase: 'Bound', capacity: { storage: capacity }, conditions: [] as object[] },
+  };
+}
+
+export const NOT_EXPANDABLE =
+  'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize';
 
 /** Returns the objects of a release, with running pods. With `password`, they have started with that Secret. */
 export function deploy(rendered: Trees, password?: string): unknown[] {
@@ -48,7 +67,9 @@ export function deploy(rendered: Trees, password?: string): unknown[] {
           ...listAt(set, 'spec', 'template', 'spec', 'volumes'),
           ...listAt(set, 'spec', 'volumeClaimTemplates').map((claim) => ({
             name: nameOf(claim),
-            persistentVolumeClaim: { claimName: `${nameOf(claim)}-${nameOf(set)}-${index}` },
+            persistentVolumeClaim: {
+              claimName: `${nameOf(claim)}-${nameOf(set)}-${index + Number(valueAt(set, 'spec', 'ordinals', 'start') ?? 0)}`,
+            },
           })),
         ],
       },
@@ -105,6 +126,13 @@ export async function runSafetyCheck(
       const tree = live.filter(isKind('Pod')).find((each) => nameOf(each) === pod);
       const stdout = program === 'sh' ? stringAt(tree, 'metadata', 'annotations', STARTED_WITH) : '';
       return { exitCode: 0, stdout, stderr: '', isLost: false };
+    },
+    async mergePatch(type: string, name: string, _: object, { isDryRun = false } = {}) {
+      authorize('patch', type, name);
+      if (!isDryRun) throw new Error(`the safety check has changed ${name}`);
+      const claim = live.find((tree) => nameOf(tree) === name);
+      if (stringAt(claim, 'spec', 'storageClassName') === 'fixed')
+        throw new ForbiddenError(69, NOT_EXPANDABLE);
     },
     async createSecret(name: string) {
       authorize('create', 'secrets');

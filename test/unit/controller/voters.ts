@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
+import type { VolumeSession } from '../../../src/controller/expand-volumes.ts';
 import { parseResources } from '../../../src/operations/cluster/resources.ts';
-import type { Cluster, Session } from '../../../src/operations/session.ts';
+import type { Cluster } from '../../../src/operations/session.ts';
 import { planRestart } from '../../../src/quorum/restart/plan.ts';
 import { type PodListing, parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
 import { createPeer } from '../quorum/peer.ts';
@@ -87,7 +88,7 @@ export class Voters {
     log() {},
     now: () => this.nowMs,
     sleep: (ms: number, signal?: AbortSignal) => this.#sleep(ms, signal),
-  } as unknown as Session;
+  } as unknown as VolumeSession;
 
   /** Time passes only when everything waits, so several callers can sleep at once. */
   async #sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {

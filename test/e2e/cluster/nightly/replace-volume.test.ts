@@ -45,7 +45,7 @@ it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a 
   const storageClass = { metadata: { name: 'fast' }, provisioner, volumeBindingMode };
   await namespace.apply({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', ...storageClass });
   const recreation = readDocumentedCommands('docs/operations.md', 'Change an immutable field');
-  await namespace.shell(recreation.replace('persistence.size=40Gi', 'persistence.storageClass=fast'));
+  await namespace.shell(recreation);
   const move = readDocumentedBlocks('docs/operations.md', 'Move to another StorageClass').join('\n');
   expect(await namespace.shell(move)).toContain('Healthy: 3 of 3');
   expect(await listClaims('spec.storageClassName')).toBe('fast fast fast');
