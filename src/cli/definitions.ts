@@ -4,6 +4,7 @@ import { connectStringType, znodePathType } from '../config/ensemble/connect-str
 import { defineValueType, type ValueParseResult } from '../config/settings/setting.ts';
 import { podName } from '../config/settings/types/hosts.ts';
 import { duration, integerInRange } from '../config/settings/types/numbers.ts';
+import { createDurationOption, createLevelArgument, createLoggerOption } from '../operations/log-level-flags.ts';
 import { invalidFlagError } from '../util/exit-codes.ts';
 import { parseZooKeeperVersion } from '../zookeeper/version.ts';
 
@@ -519,6 +520,14 @@ export const commandDefinitions = {
       .option('--plan <plan>', 'the output of the plan step')
       .option('--source <source>', 'the quarantine that --undo restores, as POD/NAME'),
 
+  logLevel: () =>
+    createMemberCommand('log-level', {
+      summary: 'change a log level for a while, without a restart',
+      example: 'zk-entrypoint log-level DEBUG --logger org.apache.zookeeper.server.quorum --for 2m',
+    })
+      .addArgument(createLevelArgument())
+      .addOption(createLoggerOption())
+      .addOption(createDurationOption()),
   consent: () =>
     createMemberCommand('consent', {
       summary: 'allow a waiting member to start after data loss or a change of the voter list',

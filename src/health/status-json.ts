@@ -87,6 +87,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
     info: {
       restore: supervisor.restore,
       access: supervisor.access?.(),
+      logLevels: supervisor.logLevels,
       lastBackup:
         supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
       leaseLapseSeconds: leaseLapseMs >= REPORTED_LAPSE_MS ? Math.floor(leaseLapseMs / 1_000) : undefined,

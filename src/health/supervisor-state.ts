@@ -66,6 +66,7 @@ export interface SupervisorSnapshot {
   readonly access?: () => readonly PortAccess[] | undefined;
   readonly certificates?: readonly CertificateExpiry[] | undefined;
   readonly restore?: StatusInfo['restore'];
+  readonly logLevels?: StatusInfo['logLevels'];
   readonly lastBackupMs?: number | undefined;
   /** What startup is waiting for before it launches the JVM, if anything. */
   readonly waiting?: WaitingStatus | undefined;

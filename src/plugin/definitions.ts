@@ -2,6 +2,7 @@
 import { Argument, Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { ValueType } from '../config/settings/setting.ts';
 import { duration, integerInRange } from '../config/settings/types/numbers.ts';
+import { createDurationOption, createLevelArgument, createLoggerOption } from '../operations/log-level-flags.ts';
 import { formatFlags, formatTimeout } from '../operations/member-command.ts';
 import { replaceVolume } from '../operations/replace-volume.ts';
 import { restart } from '../operations/restart.ts';
@@ -13,6 +14,7 @@ import { CliError, ExitCode, invalidFlagError } from '../util/exit-codes.ts';
 import { backup } from './commands/backup.ts';
 import { backups } from './commands/backups.ts';
 import { inspect } from './commands/inspect.ts';
+import { logLevel } from './commands/log-level.ts';
 import { consent, hold, release, runInMember } from './commands/member.ts';
 import { restoreStoredArchive } from './commands/restore.ts';
 import { status } from './commands/status.ts';
@@ -177,6 +179,24 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(limitOption('the number of rows in each list').default(5))
       .addOption(outputOption('json'))
       .action((name, flags) => run((session) => top(session, name, flags))),
+
+    createCommand(
+      'log-level',
+      'change a log level for a while, without a restart',
+      'Applies to all members, unless you name a pod. Exits with 1 if only some were changed.',
+      ['log-level DEBUG zk-1', 'log-level DEBUG --logger org.apache.zookeeper.server.quorum --for 2m', 'log-level reset'],
+    )
+      .addArgument(createLevelArgument())
+      .addArgument(nameArgument())
+      .addOption(createLoggerOption())
+      .addOption(createDurationOption())
+      .addOption(dryRunOption())
+      .addOption(envFileOption())
+      .action((level, name, flags) => {
+        const { logger, envFile } = flags;
+        const args = [level, ...formatFlags({ logger, for: formatTimeout(flags.for), envFile })];
+        return run((session) => logLevel(session, name, args, flags));
+      }),
 
     createCommand(
       'check',

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { LOGGER_PATTERN, MAX_OVERRIDES } from '../config/render/log-overrides.ts';
 import { CountSchema, lenient, listOf, TimestampSchema, textMatching, textOfLength } from '../util/schema.ts';
 
 const MAX_STORES = 8;
@@ -40,6 +41,10 @@ export const StatusInfoSchema = v.object({
   disconnectedSlowClients: lenient(CountSchema),
   /** For how long clients were held back in the last five minutes, added up. Absent if that was brief. */
   recentlySlowedSeconds: lenient(CountSchema),
+  /** The levels that `log-level` has set. */
+  logLevels: lenient(
+    listOf(v.object({ logger: textMatching(LOGGER_PATTERN), level: WordSchema, secondsLeft: CountSchema }), MAX_OVERRIDES),
+  ),
   /** Whom each port admits. */
   access: lenient(listOf(PortAccessSchema, MAX_PORTS)),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */

@@ -82,6 +82,7 @@ interface StatusSources {
     | 'resumeSyncMonitor'
     | 'replicaMonitor'
   >;
+  getLogLevels(): SupervisorSnapshot['logLevels'];
   isWaitingToStop(): boolean;
 }
 
@@ -361,6 +362,7 @@ export class HealthEndpoint {
       certificates: monitors.certificates,
       unusableStore: monitors.unusableStore,
       restore: describeRestore(member?.state.volume.stateData),
+      logLevels: this.#sources.getLogLevels(),
       lastBackupMs: this.#lastBackupMs,
       dataVerdict: monitors.replicaMonitor.verdict,
       dataMark: monitors.replicaMonitor.mark,

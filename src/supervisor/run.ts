@@ -19,6 +19,7 @@ import { launchJvm } from './jvm/launch.ts';
 import { createFailedJvm } from './jvm/spawn.ts';
 import { createInternalErrorExitReason, type ExitReason, type StopCause } from './lifecycle/exit-reason.ts';
 import { type Jvm, Lifecycle, type StopTimeouts } from './lifecycle/lifecycle.ts';
+import { LogLevels } from './log-levels.ts';
 import { createConfirmationHandler } from './restore-requests.ts';
 import type { SupervisorScope } from './scope.ts';
 import { exitContainer } from './shutdown/exit-container.ts';
@@ -77,6 +78,8 @@ class Supervisor {
   #resolution: ConfigResolution | undefined;
   /** Set once all startup checks have passed and the JVM may start. */
   #startedMember: StartedMember | undefined;
+  /** Set once the JVM runs. */
+  #logLevels: LogLevels | undefined;
   /**
    * True during the first phase of a shutdown, while this member waits until its peers and clients no longer depend on
    * it.
@@ -156,6 +159,7 @@ class Supervisor {
       lock: this.#volumeLock,
       startedAtMs: this.#startedAtMs,
       monitors: tasks,
+      getLogLevels: () => this.#logLevels?.current,
       isWaitingToStop: () => this.#isWaitingToStop,
     });
     const member = await runStartup(resolution, {
@@ -203,6 +207,10 @@ class Supervisor {
       if (jvm.pid !== undefined) {
         recordJvmPid(resolution.settings.confDir, jvm.pid);
         this.#requests.handle('confirmRestore', createConfirmationHandler(member));
+        const { input, plan } = member.state.member.config;
+        const loggingInput = { ...input, isSupervised: true, isResyncing: member.state.isResyncing };
+        this.#logLevels = new LogLevels(loggingInput, plan.java.args, this.#scope);
+        this.#requests.handle('logLevel', this.#logLevels.handleRequest);
         startedMember.tasks.startSyncMonitor(member, jvm.pid);
         void this.#startTasksOnceResponding(startedMember);
       }

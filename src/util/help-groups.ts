@@ -1,7 +1,7 @@
 /** The headings under which `--help` lists the commands of zk-entrypoint and of `kubectl zk`. */
 const COMMANDS_BY_HEADING = {
   'Run and configure:': ['start', 'render', 'settings', 'live', 'ready'],
-  'Diagnose:': ['status', 'check', 'sanity', 'inspect', 'top', 'version'],
+  'Diagnose:': ['status', 'check', 'sanity', 'inspect', 'top', 'log-level', 'version'],
   'Maintain:': ['scale', 'restart', 'replace-volume', 'hold', 'release'],
   'Back up and recover:': ['backup', 'backups', 'restore', 'recover', 'consent'],
 };

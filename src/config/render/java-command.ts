@@ -1,3 +1,4 @@
+import { encodePath } from './logging.ts';
 import type { Variables } from '../../util/input.ts';
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
@@ -146,7 +147,7 @@ const LATE_COMPILATION_FLAGS = [
 function buildLoggingFlag({ distribution }: PlanInput, path: string): string {
   const property = distribution.logging === 'logback' ? 'logback.configurationFile' : 'log4j.configuration';
   // log4j requires a file URL.
-  return `-D${property}=file:${path.split('/').map(encodeURIComponent).join('/')}`;
+  return `-D${property}=file:${encodePath(path)}`;
 }
 
 /**

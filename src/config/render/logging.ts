@@ -4,6 +4,7 @@ import { hasFeature } from '../../zookeeper/features.ts';
 import { usesNetty } from '../settings/tls.ts';
 import { getUserValue } from './entry.ts';
 import { buildDelimitedLogPattern } from './log-frames.ts';
+import { adaptPattern, findOverride, HTTP_LOGGER, type LogOverrides, ROOT_LOGGER } from './log-overrides.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
 import { formatPropertyLine } from './properties.ts';
 
@@ -54,10 +55,12 @@ const QUORUM_LOGGERS = qualifyServerLoggers('quorum.QuorumCnxManager', 'quorum.L
  *
  * The server id is written into the log pattern as fixed text. ZooKeeper's own %X{myid} is unreliable: it is empty
  * until myid is read, some threads lose it, and logback does not pass it on to new threads.
+ *
+ * With `overrides`, even if they are empty, the file is for a running Logback to reload.
  */
-export function renderLoggingConfig(input: PlanInput): RenderedFile {
+export function renderLoggingConfig(input: PlanInput, overrides?: LogOverrides): RenderedFile {
   const { confDir } = input.settings;
-  const options = resolveLoggingOptions(input);
+  const options = resolveLoggingOptions(input, overrides);
   return input.distribution.logging === 'log4j'
     ? createTextFile(`${confDir}/log4j.properties`, [renderLog4j(options)])
     : createTextFile(`${confDir}/logback.xml`, [renderLogback(options)]);
@@ -65,10 +68,14 @@ export function renderLoggingConfig(input: PlanInput): RenderedFile {
 
 type LoggingOptions = ReturnType<typeof resolveLoggingOptions>;
 
-function resolveLoggingOptions(input: PlanInput) {
+function resolveLoggingOptions(input: PlanInput, overrides: LogOverrides | undefined) {
   const { settings, ensemble, distribution } = input;
   const { logging, version } = distribution;
-  const level = logging === 'logback' && settings.logLevel === 'FATAL' ? 'ERROR' : settings.logLevel;
+  const configured = logging === 'logback' && settings.logLevel === 'FATAL' ? 'ERROR' : settings.logLevel;
+  const getLevel = (logger: string) => findOverride(overrides, logger) ?? configured;
+  const level = getLevel(ROOT_LOGGER);
+  const named = [...(overrides ?? [])].filter(([logger]) => logger !== ROOT_LOGGER);
+
   const isAuditEnabled =
     isKeySupportedBy(version, 'audit.enable') && /^true$/i.test(getUserValue('audit.enable', input) ?? '');
   const isJson = settings.logFormat === 'json';
@@ -79,8 +86,15 @@ function resolveLoggingOptions(input: PlanInput) {
     { appender: 'SEVERE', path: severeLogPath, ...severeLogOptions },
     { appender: 'QUORUM', path: getQuorumLogPath(settings), level: 'WARN', names: QUORUM_LOGGERS },
   ].flatMap(({ path, ...file }) => (path === undefined ? [] : [{ path, ...file }]));
+  // The entries for these files are logged even if the level would suppress them. Standard output is not affected,
+  // because the console appender has its own threshold.
+  const fileLoggers = files.flatMap((file) =>
+    file.names.map((name) => [name, chooseLoggerLevel(getLevel(name), file.level)] as const),
+  );
   return {
     level,
+    isOverridden: Boolean(overrides?.size),
+    reloadMarker: overrides && getReloadMarkerPath(settings),
     /** The lowest level that reaches standard output. */
     threshold: isAuditEnabled && ['WARN', 'ERROR', 'OFF'].includes(level) ? 'INFO' : level,
     isJson,
@@ -88,11 +102,7 @@ function resolveLoggingOptions(input: PlanInput) {
       ? buildDelimitedLogPattern(logging)
       : `%d{ISO8601} [myid:${ensemble.myid}] - %-5p [%t:%C{1}@%L] - %m%n`,
     loggers: new Map([
-      // Make sure that the entries for these files are logged even if ZK_LOG_LEVEL would suppress them. Standard output
-      // is not affected, because the console appender has its own threshold.
-      ...files.flatMap((file) =>
-        file.names.map((name) => [name, chooseLoggerLevel(level, file.level)] as const),
-      ),
+      ...fileLoggers,
       // At INFO, the connection loggers write a line for every probe, which would flood the log. Older ZooKeeper
       // versions also log every accepted connection.
       ['org.apache.zookeeper.server.NIOServerCnxn', 'WARN'],
@@ -103,6 +113,8 @@ function resolveLoggingOptions(input: PlanInput) {
       ...(level === 'INFO' && usesNetty(settings) ? [[X509_LOGGER, 'WARN'] as const] : []),
       ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),
       ...(isAuditEnabled ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
+      ...named.map((entry) => fileLoggers.find(([name]) => name === entry[0]) ?? entry),
+      ...(findOverride(overrides, HTTP_LOGGER) === 'DEBUG' ? [[HTTP_LOGGER, 'INFO'] as const] : []),
     ]),
     /** The files that the supervisor follows, each with its level and its loggers. */
     files,
@@ -125,6 +137,27 @@ export function getSevereLogPath({ confDir }: Pick<PlanInput['settings'], 'confD
 
 export function getQuorumLogPath(settings: Pick<PlanInput['settings'], 'confDir'>): string | undefined {
   return getSevereLogPath(settings) && `${settings.confDir}/quorum.log`;
+}
+
+export function getReloadMarkerPath({ confDir }: Pick<PlanInput['settings'], 'confDir'>): string {
+  return `${confDir}/logback.reloaded`;
+}
+
+/** Explains why the levels of a server with these arguments cannot change while it runs. */
+export function explainFixedLevels(input: PlanInput, javaArgs: readonly string[]): string | undefined {
+  const alternative = 'set ZK_LOG_LEVEL (in the chart, logLevel), which needs a restart';
+  if (input.distribution.logging !== 'logback')
+    return `this ZooKeeper logs with Log4j 1, which cannot reload its configuration; ${alternative}`;
+  if (getSevereLogPath(input.settings) === undefined)
+    return `ZK_CONF_DIR has characters that logback.xml cannot contain; ${alternative}`;
+  const flag = javaArgs.findLast((arg) => arg.startsWith('-Dlogback.configurationFile='));
+  const { path } = renderLoggingConfig(input);
+  if ([path, encodePath(path)].includes(flag?.replace(/^[^=]*=(file:)?/, '') ?? '')) return undefined;
+  return 'this server has a logging configuration of your own (-Dlogback.configurationFile); change the level in that file, which Logback reloads if it has scan="true"';
+}
+
+export function encodePath(path: string): string {
+  return path.split('/').map(encodeURIComponent).join('/');
 }
 
 function listAppenders(files: LoggingOptions['files'], logger: string): string[] {
@@ -159,7 +192,25 @@ log4j.appender.CONSOLE.Threshold=\${zookeeper.console.threshold}
 ${[consoleLayoutLines, ...loggerLines, ...fileAppenders].join('\n')}`;
 }
 
-function renderLogback({ level, threshold, pattern, loggers, files }: LoggingOptions): string {
+/** If the log's reader cannot keep up with DEBUG, lines are dropped, the lowest levels first. No server thread waits for it. */
+const QUEUE_APPENDER = `  <appender name="QUEUE" class="ch.qos.logback.classic.AsyncAppender">
+    <queueSize>2048</queueSize>
+    <neverBlock>true</neverBlock>
+    <appender-ref ref="CONSOLE"/>
+  </appender>`;
+
+/** Logback creates the file when it starts the appender, which it does only for one that a logger refers to. */
+function renderReloadMarker(path: string): string {
+  return `  <appender name="RELOADED" class="ch.qos.logback.core.FileAppender">
+    <file>${path}</file>
+    <encoder><pattern>%n</pattern></encoder>
+  </appender>
+  <logger name="zk-entrypoint-reload" level="OFF"><appender-ref ref="RELOADED"/></logger>`;
+}
+
+function renderLogback(options: LoggingOptions): string {
+  const { level, threshold, pattern, loggers, files, isOverridden, reloadMarker } = options;
+  const reloadLines = [isOverridden && QUEUE_APPENDER, reloadMarker && renderReloadMarker(reloadMarker)];
   const loggerLines = [...loggers].map(([name, loggerLevel]) => {
     const references = listAppenders(files, name).map((appender) => `<appender-ref ref="${appender}"/>`);
     const start = `  <logger name="${name}" level="${loggerLevel}"`;
@@ -178,19 +229,19 @@ function renderLogback({ level, threshold, pattern, loggers, files }: LoggingOpt
   </appender>`,
   );
   return `<?xml version="1.0" encoding="UTF-8"?>
-<configuration>
+<configuration scan="true" scanPeriod="2 seconds">
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
-      <level>${threshold}</level>
+      <level>${isOverridden ? 'TRACE' : threshold}</level>
     </filter>
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>${pattern}</pattern>
+      <pattern>${isOverridden ? adaptPattern(pattern) : pattern}</pattern>
     </encoder>
   </appender>
-${[...fileAppenders, ...loggerLines].join('\n')}
+${[...fileAppenders, ...loggerLines, ...reloadLines.filter(Boolean)].join('\n')}
   <root level="${level}">
-    <appender-ref ref="CONSOLE"/>
+    <appender-ref ref="${isOverridden ? 'QUEUE' : 'CONSOLE'}"/>
   </root>
 </configuration>`;
 }
