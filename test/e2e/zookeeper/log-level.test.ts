@@ -29,7 +29,7 @@ async function startMember(variables: Record<string, string> = {}) {
     },
   });
   onTestFinished(() => ensemble.close());
-  const run = (line: string) => runEntrypoint(line.split(' '), { env });
+  const run = (line: string) => runEntrypoint(line.split(' '), env);
   return { member: ensemble.members[0], run };
 }
 

@@ -210,6 +210,7 @@ export class Voters {
     const step = planRestart({
       listing: parsePodListing(input) as PodListing,
       statefulSets: ['zk'],
+      onlyPod: args.flatMap((arg) => /^--pod=(.*)/.exec(arg)?.[1] ?? [])[0],
       skippedPods: args.flatMap((arg) => /^--without=(.*)/.exec(arg)?.[1] ?? []),
       outdatedOnly: args.includes('--outdated'),
       withoutQuorum: args.includes('--without-quorum'),

@@ -6,7 +6,8 @@ import { createFakeMachine } from '../../../support/fake-machine.ts';
 const QUORUM = 'org.apache.zookeeper.server.quorum';
 
 async function resolve(release = '3.9.6', logging: 'log4j' | 'logback' = 'logback') {
-  const { config } = await resolveConfig(createFakeMachine({ variables: {}, release, logging }));
+  const machine = createFakeMachine({ variables: { ZK_REPLICAS: '3' }, release, logging });
+  const { config } = await resolveConfig(machine, { versionAssumption: { kind: 'nothing' } });
   if (config === undefined) throw new Error('the default settings are invalid');
   return config;
 }
