@@ -75,7 +75,7 @@ export interface Cluster extends Executor {
   get(types: readonly ResourceType[], query?: Query): Promise<Resources>;
   /** Does not wait until the objects are gone, and ignores those that do not exist. */
   delete(
-    type: 'pods' | 'persistentvolumeclaims' | 'jobs',
+    type: 'pods' | 'persistentvolumeclaims' | 'jobs' | 'secrets' | 'certificates',
     names: readonly string[],
     options?: DeleteOptions,
   ): Promise<void>;

@@ -2,15 +2,20 @@
 import { Argument, Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { ValueType } from '../config/settings/setting.ts';
 import { duration, integerInRange } from '../config/settings/types/numbers.ts';
-import { createDurationOption, createLevelArgument, createLoggerOption } from '../operations/log-level-flags.ts';
+import {
+  createDurationOption,
+  createLevelArgument,
+  createLoggerOption,
+} from '../operations/log-level-flags.ts';
 import { formatFlags, formatTimeout } from '../operations/member-command.ts';
 import { replaceVolume } from '../operations/replace-volume.ts';
 import { restart } from '../operations/restart.ts';
 import { deleteQuarantine, recover, restoreFile, undoRestore } from '../operations/restore/commands.ts';
 import { createPodTarget } from '../operations/restore/pod-target.ts';
 import { scale } from '../operations/scale.ts';
-import type { Session } from '../operations/session.ts';
 import { CliError, ExitCode, invalidFlagError } from '../util/exit-codes.ts';
+import type { CaSession } from './ca/authority.ts';
+import { selectCaAction } from './ca/command.ts';
 import { backup } from './commands/backup.ts';
 import { backups } from './commands/backups.ts';
 import { inspect } from './commands/inspect.ts';
@@ -29,7 +34,7 @@ export interface Host {
   isReadable(path: string): boolean;
   print(text: string): void;
   /** Runs a command, and records its exit code. */
-  run(action: (connect: () => Promise<Session>) => Promise<number>): Promise<void>;
+  run(action: (connect: () => Promise<CaSession>) => Promise<number>): Promise<void>;
 }
 
 const EXEC = 'get and list pods, create pods/exec';
@@ -43,6 +48,7 @@ export function describePermissions(command: string): string {
     restart: 'list statefulsets, delete pods',
     'replace-volume': 'list statefulsets, delete pods, list and delete persistentvolumeclaims',
     inspect: 'and if the container is not running: create and delete jobs',
+    ca: 'list statefulsets, get configmaps, get, list and delete certificates and secrets, create and patch secrets',
     backups: JOBS,
     restore: `and with --from: ${JOBS}`,
   };
@@ -108,7 +114,7 @@ const podOption = <const Usage extends string>(usage: Usage) =>
 const envFileOption = () => podOption('--env-file <file>');
 
 export function createCommands(host: Host): CommandUnknownOpts[] {
-  const run = (action: (session: Session) => Promise<number>) =>
+  const run = (action: (session: CaSession) => Promise<number>) =>
     host.run(async (connect) => action(await connect()));
   const requireRedirection = (example: string) => {
     if (host.isOutputTerminal)
@@ -184,7 +190,11 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       'log-level',
       'change a log level for a while, without a restart',
       'Applies to all members, unless you name a pod. Exits with 1 if only some were changed.',
-      ['log-level DEBUG zk-1', 'log-level DEBUG --logger org.apache.zookeeper.server.quorum --for 2m', 'log-level reset'],
+      [
+        'log-level DEBUG zk-1',
+        'log-level DEBUG --logger org.apache.zookeeper.server.quorum --for 2m',
+        'log-level reset',
+      ],
     )
       .addArgument(createLevelArgument())
       .addArgument(nameArgument())
@@ -268,6 +278,35 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(dryRunOption())
       .addOption(yesOption())
       .action((pod, flags) => run((session) => replaceVolume(session, pod, flags))),
+
+    createCommand(
+      'ca',
+      "save, restore or replace the chart's CAs",
+      'A replacement continues where it stands. It exits with 1 if you must act first.',
+      [
+        'ca save zk-cas',
+        'ca restore zk-cas',
+        'ca replace clients --save-to zk-cas --chart chart',
+        'ca replace members --save-to zk-cas --dry-run',
+      ],
+    )
+      .addArgument(new Argument('<action>', 'what to do').choices(['save', 'restore', 'replace'] as const))
+      .argument('<target>', 'the directory of the copies, or for replace: clients or members')
+      .argument('[name]', 'a StatefulSet (default: the only ensemble)', parseOptionalName)
+      .option('--save-to <directory>', 'with replace: where to save the new CA')
+      .option('--chart <chart>', 'run the Helm upgrades with this chart, instead of printing the next value')
+      .option('--subchart <name>', 'the key of the values, if the chart is a dependency')
+      .option('--helm-arg <flag>', 'a further flag for helm upgrade; can be repeated', collect)
+      .option(
+        '--generation <number>',
+        'the generation that takes over, from the second replacement on',
+        parseWith('--generation', integerInRange({ min: 1, max: 1_000 })),
+      )
+      .option('--lock-out', 'remove the old CA although clients still use it')
+      .addOption(timeoutOption('how long each step may take').default(1_800_000, '30m'))
+      .addOption(dryRunOption())
+      .addOption(yesOption())
+      .action((action, target, name, flags) => run(selectCaAction(action, target, name, flags))),
 
     createCommand(
       'hold',

@@ -96,6 +96,37 @@ export function formatTargetFlags(
     .join(' ');
 }
 
+/** Helm's names for kubectl's flags. Those with an empty name do not affect where a request goes, or as whom. */
+const HELM_FLAGS: Readonly<Record<string, string>> = {
+  '--kubeconfig': '--kubeconfig',
+  '--as': '--kube-as-user',
+  '--as-group': '--kube-as-group',
+  '--cache-dir': '',
+  '--request-timeout': '',
+  '--v': '',
+};
+
+/** Returns the flags with which Helm reaches the same namespace as the same user. */
+export function formatHelmFlags(
+  { flags }: Pick<Target, 'flags'>,
+  { namespace, context }: Pick<Cluster, 'namespace' | 'context'>,
+): string[] {
+  const translated = flags.flatMap((flag) => {
+    const [name = ''] = flag.split('=');
+    const helmName = HELM_FLAGS[name];
+    if (helmName !== undefined) return helmName === '' ? [] : helmName + flag.slice(name.length);
+    throw new CliError(
+      ExitCode.wrongFlags,
+      `${name} cannot be passed on to Helm: use a kubeconfig, or leave out --chart`,
+    );
+  });
+  return [
+    `--namespace=${namespace}`,
+    ...(context === '' ? [] : [`--kube-context=${context}`]),
+    ...translated,
+  ];
+}
+
 const OFFERED_CHANGE =
   /kubectl zk (restore (--undo|zk\.tar)|(replace-volume|release) [a-z\d-]+-\d+)(?![\w-]| -)/g;
 

@@ -2,7 +2,7 @@
 const COMMANDS_BY_HEADING = {
   'Run and configure:': ['start', 'render', 'settings', 'live', 'ready'],
   'Diagnose:': ['status', 'check', 'sanity', 'inspect', 'top', 'log-level', 'version'],
-  'Maintain:': ['scale', 'restart', 'replace-volume', 'hold', 'release'],
+  'Maintain:': ['scale', 'restart', 'replace-volume', 'ca', 'hold', 'release'],
   'Back up and recover:': ['backup', 'backups', 'restore', 'recover', 'consent'],
 };
 

@@ -55,7 +55,7 @@ function checkKeys(wanted: Wanted, { secrets: found }: Pick<Observed, 'secrets'>
     ];
   if (stage !== 'create' && crossKey && crossKey !== read(next, 'tls.key'))
     return [
-      `the Secret ${next} must have the key of ${cross}. If applications already have certificates from it, go on to the stage done. Otherwise, delete it if it exists, and copy the key as in docs/security.md#replace-the-clients-ca`,
+      `the Secret ${next} must have the key of ${cross}. If applications already have certificates from it, go on to the stage done. Otherwise, delete it if it exists, and let kubectl zk ca replace clients copy the key at the stage create: see docs/security.md#replace-the-clients-ca`,
     ];
   return [];
 }

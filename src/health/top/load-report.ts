@@ -13,6 +13,8 @@ const SessionLoadSchema = v.object({
   isNew: v.boolean(),
   /** Present if flow control held back its requests during the measurement. */
   isSlowed: v.optional(v.boolean()),
+  /** Null if the client has shown none, and absent if the server does not tell. */
+  certificate: v.optional(v.nullable(v.object({ subject: v.string(), issuer: v.string() }))),
 });
 
 const MemberLoadSchema = v.object({

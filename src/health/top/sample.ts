@@ -9,6 +9,7 @@ interface ConnectionSample {
   readonly lastOperation: string;
   /** For how long flow control has held back its requests. */
   readonly slowedMs: number;
+  readonly certificate?: { readonly subject: string; readonly issuer: string } | null;
 }
 
 /** The counters of a server at one moment. */
@@ -35,7 +36,18 @@ export function parseSample(text: string): ServerSample | string {
     ([, address = '', count]) => [shortenAddress(address), Number(count)] as const,
   );
   const connections = select('connection').map(
-    ([, session, address = '', port, requests, outstanding, watches, operation = '', slowedMs = 0]) => {
+    ([
+      ,
+      session,
+      address = '',
+      port,
+      requests,
+      outstanding,
+      watches,
+      operation = '',
+      slowedMs = 0,
+      names,
+    ]) => {
       const connection: ConnectionSample = {
         session: `0x${session}`,
         address: shortenAddress(address),
@@ -44,6 +56,7 @@ export function parseSample(text: string): ServerSample | string {
         watches: Number(watches) < 0 ? null : Number(watches),
         lastOperation: OPERATION_NAMES[operation] ?? operation.toLowerCase(),
         slowedMs: Number(slowedMs),
+        ...(names !== undefined && { certificate: parseNames(names) }),
       };
       return [`${session} ${port}`, connection] as const;
     },
@@ -54,6 +67,13 @@ export function parseSample(text: string): ServerSample | string {
     connections: new Map(connections),
     opened: new Map(opened),
   };
+}
+
+/** Parses the names in a client's certificate, which are encoded like a query string. */
+function parseNames(text: string) {
+  const names = new URLSearchParams(text);
+  const issuer = names.get('issuer');
+  return issuer === null ? null : { subject: names.get('subject') ?? '', issuer };
 }
 
 /** The abbreviations that FinalRequestProcessor records. */

@@ -224,6 +224,15 @@ const ResourceSchema = v.variant('kind', [
     spec: v.object({ podSelector: anyMap, policyTypes: list(v.string()), ingress: list(v.unknown()) }),
   }),
   ClaimSchema,
+  v.object({
+    kind: v.literal('Certificate'),
+    metadata,
+    spec: v.object({
+      secretName: text,
+      isCA: v.optional(v.boolean()),
+      issuerRef: v.object({ name: text, kind: v.nullish(v.string(), 'Issuer') }),
+    }),
+  }),
   v.object({ kind: v.literal('StorageClass'), metadata }),
   v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
   v.object({ kind: v.literal('Node'), metadata, status: v.nullish(v.object({ conditions }), {}) }),
@@ -266,6 +275,7 @@ export function parseResources(output: unknown) {
     deployments: select('Deployment'),
     configmaps: select('ConfigMap'),
     secrets: select('Secret'),
+    certificates: select('Certificate'),
     services: select('Service'),
     networkpolicies: select('NetworkPolicy'),
     cronjobs: select('CronJob'),

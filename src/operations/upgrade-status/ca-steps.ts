@@ -46,7 +46,7 @@ export function formatValues(side: Side, step: number, valuePrefix = ''): string
 }
 
 /** Returns undefined if the chart does not create this CA. */
-function readDeclaredStep(voters: StatefulSet | undefined, { side }: Side): number | undefined {
+export function readDeclaredStep(voters: StatefulSet | undefined, { side }: Side): number | undefined {
   const text = voters?.metadata.annotations[`zk-entrypoint/${side}-ca-step`];
   return text === undefined ? undefined : Number(text);
 }

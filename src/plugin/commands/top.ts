@@ -86,7 +86,7 @@ async function printLoad(
 }
 
 /** Returns the problem if the member has no result. */
-async function measure(session: Session, pod: Pod, intervalMs: number): Promise<Measurement | string> {
+export async function measure(session: Session, pod: Pod, intervalMs: number): Promise<Measurement | string> {
   if (!isRunning(session, pod)) return 'its container is not running';
   const command = ['zk-entrypoint', 'top', '--output=json', `--interval=${intervalMs}ms`];
   const { stdout, stderr, exitCode } = await session.cluster.exec(getName(pod), command, {
@@ -103,7 +103,7 @@ async function measure(session: Session, pod: Pod, intervalMs: number): Promise<
 }
 
 /** Finds the pods that have given addresses, in all namespaces if the user may list them. */
-class PodNames {
+export class PodNames {
   readonly #session: Session;
   readonly #names = new Map<string, string>();
   readonly #searched = new Set<string>();

@@ -21,6 +21,7 @@ import { tryReadText } from '../../platform/fs/read.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan } from '../../util/units.ts';
+import type { CaTools } from '../ca/authority.ts';
 import { type User, UserSchema, withTerminalLogin } from './terminal-login.ts';
 
 /** After this time, kubectl's messages are shown at once, because it may be waiting for a login. */
@@ -41,6 +42,11 @@ export interface KubectlOptions {
   readonly login?: User | undefined;
 }
 
+type KubectlCluster = Cluster & Pick<CaTools, 'apply'>;
+
+/** Other APIs have certificates too. */
+const qualify = (type: string) => (type === 'certificates' ? 'certificates.cert-manager.io' : type);
+
 const KubeconfigSchema = v.object({
   'current-context': v.nullish(v.string(), ''),
   contexts: v.nullish(
@@ -56,7 +62,7 @@ const KubeconfigSchema = v.object({
 });
 
 /** Resolves the context and the namespace once, so that a change of the kubeconfig cannot redirect a running command. */
-export async function connect(options: KubectlOptions): Promise<Cluster> {
+export async function connect(options: KubectlOptions): Promise<KubectlCluster> {
   const output = await callKubectl(options, ['config', 'view', '--output=json']);
   const kubeconfig = v.safeParse(KubeconfigSchema, parseJson(output));
   if (!kubeconfig.success) throw new CliError(KUBECTL_EXIT_CODE, 'kubectl config view printed no kubeconfig');
@@ -90,7 +96,7 @@ function createCluster(
   context: string,
   namespace: string,
   containers = new Map<string, string>(),
-): Cluster {
+): KubectlCluster {
   const change = async (args: readonly string[], { isDryRun, timeoutMs }: ChangeOptions, stdin?: string) => {
     await callKubectl(options, [...args, ...(isDryRun ? ['--dry-run=server'] : [])], { timeoutMs, stdin });
   };
@@ -98,7 +104,7 @@ function createCluster(
     context,
     namespace,
     async get(types, { names, selector, fieldSelector, allNamespaces, withManagedFields, timeoutMs } = {}) {
-      const args = ['get', types.join(','), ...(names ? [...names, '--ignore-not-found'] : [])];
+      const args = ['get', types.map(qualify).join(','), ...(names ? [...names, '--ignore-not-found'] : [])];
       if (selector) args.push(`--selector=${selector}`);
       if (fieldSelector) args.push(`--field-selector=${fieldSelector}`);
       if (allNamespaces) args.push('--all-namespaces');
@@ -120,7 +126,7 @@ function createCluster(
     // With the kuberc preference `delete --interactive`, kubectl asks first, and exits with 0 unless the answer is y.
     // Versions before 1.29 have no flag that turns the question off.
     delete: (type, names, changeOptions = {}) =>
-      change(['delete', type, ...names, '--ignore-not-found', '--wait=false'], changeOptions, 'y\n'),
+      change(['delete', qualify(type), ...names, '--ignore-not-found', '--wait=false'], changeOptions, 'y\n'),
     scale: (name, replicas, changeOptions = {}) =>
       change(['scale', 'statefulset', name, `--replicas=${replicas}`], changeOptions),
     patch: (name, jsonPatch, changeOptions = {}) =>
@@ -129,6 +135,13 @@ function createCluster(
         changeOptions,
       ),
     create: (manifest) => change(['create', '--filename=-'], {}, JSON.stringify(manifest)),
+    // A client-side apply would copy the keys into an annotation.
+    apply: (manifest, changeOptions = {}) =>
+      change(
+        ['apply', '--server-side', '--force-conflicts', '--filename=-'],
+        changeOptions,
+        JSON.stringify(manifest),
+      ),
     forCleanup: () =>
       createCluster(
         { ...options, signal: new AbortController().signal, maxTimeoutMs: CLEANUP_TIMEOUT_MS },

@@ -4,11 +4,12 @@ import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError } from 'commander';
 import { isReadable } from '../../operations/io/files.ts';
 import { createWorkstation, watchSignals } from '../../operations/io/workstation.ts';
-import { ForbiddenError, RejectedError, type Session } from '../../operations/session.ts';
+import { ForbiddenError, RejectedError } from '../../operations/session.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
 import { escapeAndJoinLines } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { groupCommands, HELP_HEADING } from '../../util/help-groups.ts';
+import type { CaSession } from '../ca/authority.ts';
 import { VERSION } from '../commands/version.ts';
 import { complete } from '../completion.ts';
 import { createCommands, describePermissions } from '../definitions.ts';
@@ -20,6 +21,8 @@ import {
   readTarget,
   type Target,
 } from '../flags.ts';
+import { readCopies, writeCopy } from './ca-copies.ts';
+import { runHelm } from './helm.ts';
 import { connect } from './kubectl.ts';
 
 const print = (text: string) => void process.stdout.write(`${text}\n`);
@@ -111,7 +114,7 @@ function reportError(error: unknown, command: string): number {
   return error.exitCode;
 }
 
-async function openSession(target: Target, signal: AbortSignal): Promise<Session> {
+async function openSession(target: Target, signal: AbortSignal): Promise<CaSession> {
   const cluster = await connect({ ...target, signal, log });
   targetFlags = formatTargetFlags(target, cluster);
   // A spread would read `screen` only once, but the terminal can be resized.
@@ -119,5 +122,11 @@ async function openSession(target: Target, signal: AbortSignal): Promise<Session
     cluster,
     container: target.container,
     targetFlags,
+    tools: {
+      apply: cluster.apply,
+      runHelm: (args: readonly string[]) => runHelm(args, target, cluster, signal),
+      readCopies,
+      writeCopy,
+    },
   });
 }

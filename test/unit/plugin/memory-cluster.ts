@@ -11,6 +11,7 @@ import {
   InterruptedError,
   type Session,
 } from '../../../src/operations/session.ts';
+import type { CaSession } from '../../../src/plugin/ca/authority.ts';
 import { createCommands } from '../../../src/plugin/definitions.ts';
 import { normalizeArguments } from '../../../src/plugin/flags.ts';
 import { parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
@@ -154,8 +155,8 @@ export class MemoryCluster {
     };
     const args = line.split(' ');
     const program = new Command();
-    const run = async (action: (connect: () => Promise<Session>) => Promise<number>) => {
-      exitCode = await action(async () => session);
+    const run = async (action: (connect: () => Promise<CaSession>) => Promise<number>) => {
+      exitCode = await action(async () => session as CaSession);
     };
     for (const command of createCommands({
       args,

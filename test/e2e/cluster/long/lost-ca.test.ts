@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { grantCaPermissions, replaceCa } from '../../../support/cluster/ca-plugin.ts';
 import { readTlsSecret, renewCertificate } from '../../../support/cluster/cert-manager.ts';
 import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
@@ -13,6 +14,7 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
 }, async () => {
   const namespace = await useNamespace('lost-ca');
   await installProduction(namespace, '--set=replicaCount=1,tls.certManager.clients={app,other}');
+  await grantCaPermissions(namespace);
   const read = (name: string) => readTlsSecret(namespace, name);
   const readKeys = () => Promise.all(AUTHORITIES.map(async (name) => (await read(name)).key));
   const connect = (credentials: object) =>
@@ -34,10 +36,7 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
     expect(await connectBoth()).toEqual(['refused', 'accepted']);
   };
 
-  const [save, restore = 'false', reissue = 'false'] = readDocumentedBlocks(
-    'docs/security.md',
-    'Save and restore the CAs',
-  );
+  const [save, restore = 'false'] = readDocumentedBlocks('docs/security.md', 'Save and restore the CAs');
   const [keys, firstFiles] = [await readKeys(), await read('zk-client-app')];
   await namespace.shell(save);
   await loseAuthorities();
@@ -47,13 +46,10 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
   expect(await readKeys()).toEqual(keys);
 
   await loseAuthorities();
-  const readSteps = (heading: string) => readDocumentedBlocks('docs/security.md', heading);
-  await expect(namespace.shell(readSteps("Replace the clients' CA")[0])).rejects.toThrow(
-    'no longer has the CA',
-  );
-  await namespace.shell(reissue);
+  expect((await replaceCa(namespace, 'clients --chart chart')).output).toContain('no longer has the CA');
+  await namespace.shell('kubectl zk ca save new-cas; kubectl zk ca restore new-cas');
   await eventually(async () => expect(await connectBoth()).toEqual(['accepted', 'accepted']));
   expect(await connect({ ...firstFiles, rejectUnauthorized: false })).toBe('refused');
-  for (const commands of readSteps("Replace the members' CA")) await namespace.shell(commands);
+  expect(await replaceCa(namespace, 'members --chart chart')).toMatchObject({ exitCode: 0 });
   expect(await connectBoth()).toEqual(['accepted', 'accepted']);
 });

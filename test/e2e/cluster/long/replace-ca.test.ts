@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { grantCaPermissions, replaceCa } from '../../../support/cluster/ca-plugin.ts';
 import { readTlsSecret, renewAllCertificates } from '../../../support/cluster/cert-manager.ts';
 import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import { shakeHands } from '../../../support/cluster/handshake.ts';
 import { SERVERS, startLedger, verifyLedger } from '../../../support/cluster/ledger.ts';
+import { MANAGED_FLAGS } from '../../../support/cluster/managed-release.ts';
 import { installProduction } from '../../../support/cluster/production.ts';
 import { eventually } from '../../../support/cluster-ensemble/cluster.ts';
 import {
@@ -15,9 +17,7 @@ import {
   STORE_PASSWORD,
 } from '../../../support/new-connections.ts';
 
-const readSteps = (heading: string) => readDocumentedBlocks('docs/security.md', heading);
-
-it('the steps of the manual replace each CA, can be repeated, and lock out only the old keys', {
+it('the plugin replaces each CA although it is interrupted, locks out only the old keys, and restores the new ones', {
   timeout: 3_600_000,
 }, async () => {
   const namespace = await useNamespace('replace-ca');
@@ -47,72 +47,73 @@ it('the steps of the manual replace each CA, can be repeated, and lock out only 
     const answers = pods.map(({ address: host }) => shakeHands(namespace, { host, port, ...credentials }));
     return [...new Set(await Promise.all(answers))].join();
   };
-  /** Runs a step twice, and then lets every renewal fall due. The first run is interrupted if it restarts the members. */
-  const runStep = async (commands = 'false') => {
-    await namespace.tryRun('timeout', '--signal=INT', '40', 'bash', '-ec', commands);
-    await namespace.shell(commands);
+  /** Lets every renewal fall due. */
+  const verifyStage = async () => {
     await renewAllCertificates(namespace);
     await expectNewConnections();
     expect(await release.describe()).not.toContain('ZK-TLS-');
     for (const client of [leaked, await readTlsSecret(namespace, 'zk-client-app')])
       expect([await connect(2888, client), await connect(3888, client)]).toEqual(['refused', 'refused']);
   };
-  const expectRefusal = (commands: string | undefined, message: string) =>
-    expect(namespace.shell(commands ?? 'false')).rejects.toThrow(message);
+  const listNames = () => namespace.kubectl('get', 'secrets,certificates', '--output=name');
+  const interrupt = { interruptAfterSeconds: 60 };
 
-  const [create, trust, issue, showIssuer = 'false', finish, cleanUp] = readSteps("Replace the clients' CA");
-  const waitForApplication = async (issuer: RegExp) => {
-    const command = showIssuer.replace('exec client', 'exec ledger');
-    await eventually(async () => expect(await namespace.shell(command)).toMatch(issuer));
-    await expectNewConnections();
-  };
-  await runStep(create);
-  // Restoring the CAs in between must keep the key that the next step copies.
-  const readCrossKey = async () => (await readTlsSecret(namespace, 'zk-clients-ca-2-cross')).key;
-  const crossKey = await readCrossKey();
-  for (const commands of readSteps('Save and restore the CAs')) await namespace.shell(commands);
-  expect(await readCrossKey()).toBe(crossKey);
-  await expectRefusal(issue, 'would skip a stage');
-  await runStep(trust);
-  await runStep(issue);
-  await waitForApplication(/zk-clients-ca-2$/);
-  await namespace.helm('test', 'zk');
-  // This goes back one step, and forward again.
-  await namespace.shell(trust ?? 'false');
-  await waitForApplication(/zk-clients-ca$/);
-  await namespace.shell(issue ?? 'false');
-  await waitForApplication(/zk-clients-ca-2$/);
+  expect((await replaceCa(namespace, 'clients')).output).toContain('needs these permissions');
+  await grantCaPermissions(namespace);
+  expect(await replaceCa(namespace, 'clients --chart chart --dry-run')).toMatchObject({ exitCode: 0 });
+  expect(await replaceCa(namespace, 'clients --chart chart', interrupt)).toMatchObject({ exitCode: 130 });
+  // The writer has connected before its new certificate arrived.
+  expect(await replaceCa(namespace, 'clients --chart chart')).toMatchObject({
+    exitCode: 1,
+    output: expect.stringMatching(/connected with the old CA:\n {2}CN=app at ledger\n/),
+  });
+  await verifyStage();
   expect(await connect(3181, leaked)).toBe('accepted');
-  await runStep(finish);
   const cross = await readTlsSecret(namespace, 'zk-clients-ca-2-cross');
-  const [save] = readSteps('Save and restore the CAs');
-  await namespace.shell(save);
-  await runStep(cleanUp);
-  expect(await namespace.kubectl('get', 'secrets', '-o', 'name')).not.toMatch(/zk-clients-ca(-2-cross)?$/m);
-  const [oldest] = JSON.parse(await namespace.helm('history', 'zk', '--output=json'));
-  await expectRefusal(`helm rollback zk ${oldest.revision}`, 'zk-rollback');
-  await namespace.shell(
-    'kubectl delete secret -l owner=helm,name=zk,status=pending-rollback; kubectl delete job zk-rollback',
-  );
-  expect(await namespace.kubectl('get', 'certificates', '-o', 'name')).not.toMatch(/zk-clients-ca$/m);
+  expect(await replaceCa(namespace, 'clients --chart chart --lock-out')).toMatchObject({ exitCode: 0 });
+  expect(await listNames()).not.toMatch(/zk-clients-ca(-2-cross)?$/m);
   expect(await connect(3181, leaked)).toBe('refused');
   expect(await connect(3181, { ...leaked, cert: leaked.cert + cross.cert })).toBe('refused');
   expect(await connect(3181, await readTlsSecret(namespace, 'zk-client-leaked'))).toBe('accepted');
 
-  const [trustMembers, issueMembers, finishMembers, cleanUpMembers] = readSteps("Replace the members' CA");
-  await runStep(trustMembers);
-  await expectRefusal(finishMembers, 'would skip a stage');
-  await runStep(issueMembers);
-  expect(await connect(3888, oldMember)).toBe('accepted');
-  await runStep(finishMembers);
-  await namespace.shell(save);
-  await runStep(cleanUpMembers);
+  // As with GitOps, this replacement goes on without the chart.
+  expect(await replaceCa(namespace, 'members --chart chart', { interruptAfterSeconds: 40 })).toMatchObject({
+    exitCode: 130,
+  });
+  for (const stage of ['issue', 'done']) {
+    const result = await replaceCa(namespace, 'members');
+    expect(result.next, result.output).toMatch(new RegExp(`stage=${stage}$`));
+    expect(await connect(3888, oldMember)).toBe('accepted');
+    await release.upgrade(`--set=${result.next}`);
+  }
+  expect(await replaceCa(namespace, 'members')).toMatchObject({ exitCode: 0 });
+  expect(await listNames()).not.toMatch(/zk-quorum-(ca|tls)$/m);
   const newMember = await readTlsSecret(namespace, 'zk-quorum-tls-2');
   for (const port of [2888, 3888])
     expect([await connect(port, oldMember), await connect(port, newMember)]).toEqual(['refused', 'accepted']);
-
+  await verifyStage();
   await release.expectComplete();
   await namespace.helm('test', 'zk');
   await verifyLedger(namespace);
-  await expectNewConnections();
+
+  const [oldest] = JSON.parse(await namespace.helm('history', 'zk', '--output=json'));
+  await expect(namespace.helm('rollback', 'zk', String(oldest.revision))).rejects.toThrow('zk-rollback');
+
+  const application = await readTlsSecret(namespace, 'zk-client-app');
+  const [save = 'false', restore = 'false'] = readDocumentedBlocks(
+    'docs/security.md',
+    'Save and restore the CAs',
+  );
+  await namespace.shell(save);
+  await namespace.recreate();
+  await grantCaPermissions(namespace);
+  const generations = (await namespace.shell(restore)).match(/tls\.\S+=2/g) ?? [];
+  await namespace.helm(
+    ...['install', 'zk', 'chart', '--timeout=7m', '--values=chart/values-production.yaml', ...MANAGED_FLAGS],
+    `--set=${['replicaCount=1', ...generations]}`,
+  );
+  expect(await connect(3181, { ...application, servername: 'zk', rejectUnauthorized: true })).toBe(
+    'accepted',
+  );
+  expect(await connect(3181, leaked)).toBe('refused');
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { syncLikeArgoCd } from '../../../support/cluster/argo-cd.ts';
-import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
+import { grantCaPermissions, replaceCa } from '../../../support/cluster/ca-plugin.ts';
 import { useNamespace } from '../../../support/cluster/fixtures.ts';
 import { startLedger, verifyLedger } from '../../../support/cluster/ledger.ts';
 import { installProduction } from '../../../support/cluster/production.ts';
@@ -12,13 +12,11 @@ it("no rollback or sync skips a stage of the clients' CA or drops TLS, and statu
   const namespace = await useNamespace('skipped-stage');
   const release = await installProduction(namespace, '--set=tls.certManager.clients={app}');
   await startLedger(namespace);
-  const [create = 'false', trust = 'false'] = readDocumentedBlocks(
-    'docs/security.md',
-    "Replace the clients' CA",
-  );
-  await namespace.shell(create);
+  await grantCaPermissions(namespace);
+  await release.upgrade(`--set=${(await replaceCa(namespace, 'clients')).next}`);
+  const { next: trust } = await replaceCa(namespace, 'clients');
   await expect(namespace.helm('rollback', 'zk', '1')).rejects.toThrow('has no 1 version');
-  await namespace.shell(trust);
+  await release.upgrade(`--set=${trust}`);
   expect(await release.describe()).toContain('clientsCa by generation 2 is at the stage trust');
 
   const uids = await release.uids();

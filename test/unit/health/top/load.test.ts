@@ -93,3 +93,14 @@ it('writes that are spread over many znodes count for their common ancestor', ()
     { path: '/large', writesPerSecond: 1, bytesPerSecond: 9_000 },
   ]);
 });
+
+it.each([
+  ['subject=CN%3Dmy+app&issuer=CN%3Dzk-clients-ca', { subject: 'CN=my app', issuer: 'CN=zk-clients-ca' }],
+  ['-', null],
+  ['', undefined],
+])("a session has the names in its client's certificate: %j", (names, certificate) => {
+  const sample = `server 0 0\nconnection a1 10.0.0.1 1 1 0 0 PING 0 ${names}`;
+  expect(measure('zk-0', sample, sample).sessions.map((session) => session.certificate)).toEqual([
+    certificate,
+  ]);
+});
