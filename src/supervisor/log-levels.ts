@@ -2,11 +2,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import * as v from 'valibot';
 import {
-  HTTP_LOGGER,
   isWithin,
   LogLevelRequestSchema,
   MAX_OVERRIDES,
   ROOT_LOGGER,
+  SECRET_LOGGERS,
 } from '../config/render/log-overrides.ts';
 import { explainFixedLevels, getReloadMarkerPath, renderLoggingConfig } from '../config/render/logging.ts';
 import type { PlanInput } from '../config/render/plan-input.ts';
@@ -68,15 +68,18 @@ export class LogLevels {
     if (obstacle !== undefined) return { say: obstacle, status: ExitCode.noAnswer };
     const { logLevel: level, durationMs, logger: given } = parsed.output;
     const logger = given === undefined || given.toUpperCase() === ROOT_LOGGER ? ROOT_LOGGER : given;
-    if (level === 'DEBUG' && isWithin(logger, HTTP_LOGGER))
-      return { say: `at DEBUG, ${HTTP_LOGGER} would log passwords`, status: ExitCode.wrongFlags };
+    if (level === 'DEBUG' && SECRET_LOGGERS.some((name) => isWithin(logger, name)))
+      return { say: `at DEBUG, ${logger} would log passwords`, status: ExitCode.wrongFlags };
 
     const previous = this.#overrides;
     const next = new Map(level === 'RESET' && given === undefined ? [] : previous);
     if (level === 'RESET') next.delete(logger);
     else next.set(logger, { level, endMs: monotonicMs() + durationMs });
     if (next.size > MAX_OVERRIDES)
-      return { say: `${MAX_OVERRIDES} loggers are already changed; reset some first`, status: ExitCode.noAnswer };
+      return {
+        say: `${MAX_OVERRIDES} loggers are already changed; reset some first`,
+        status: ExitCode.noAnswer,
+      };
     if (!(await this.#apply(next))) {
       this.#write(previous);
       return {

@@ -7,13 +7,18 @@ export const OVERRIDE_LEVELS = ['DEBUG', 'INFO', 'WARN', 'ERROR'] as const;
 export const LOGGER_PATTERN = /^(?=.{1,200}$)[\w$]+(\.[\w$]+)*$/;
 export const MAX_OVERRIDES = 16;
 const MAX_OVERRIDE_MS = 7 * 86_400_000;
-/** The AdminServer's Jetty logs the header Authorization at DEBUG. */
-export const HTTP_LOGGER = 'org.eclipse.jetty';
+/** At DEBUG, the AdminServer's Jetty logs the header Authorization, and this provider its key. */
+export const SECRET_LOGGERS = [
+  'org.eclipse.jetty',
+  'org.apache.zookeeper.server.auth.KeyAuthenticationProvider',
+];
 
 export const LogLevelRequestSchema = v.object({
   logLevel: v.picklist([...OVERRIDE_LEVELS, 'RESET']),
   /** Without it, a level applies to the root logger, and RESET to all. */
-  logger: v.optional(v.pipe(v.string(), v.regex(LOGGER_PATTERN, 'the logger must be a Java class or package'))),
+  logger: v.optional(
+    v.pipe(v.string(), v.regex(LOGGER_PATTERN, 'the logger must be a Java class or package')),
+  ),
   durationMs: v.pipe(
     v.number(),
     v.minValue(1, 'the time must be more than 0'),
@@ -25,7 +30,7 @@ export const LogLevelRequestSchema = v.object({
 export type LogOverrides = ReadonlyMap<string, string>;
 
 export function isWithin(logger: string, ancestor: string): boolean {
-  return ancestor === ROOT_LOGGER || `${logger}.`.startsWith(`${ancestor}.`);
+  return `${logger}.`.startsWith(`${ancestor}.`);
 }
 
 /** Returns the override of a logger, or of its nearest ancestor that has one. */

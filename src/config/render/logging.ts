@@ -4,7 +4,13 @@ import { hasFeature } from '../../zookeeper/features.ts';
 import { usesNetty } from '../settings/tls.ts';
 import { getUserValue } from './entry.ts';
 import { buildDelimitedLogPattern } from './log-frames.ts';
-import { adaptPattern, findOverride, HTTP_LOGGER, type LogOverrides, ROOT_LOGGER } from './log-overrides.ts';
+import {
+  adaptPattern,
+  findOverride,
+  type LogOverrides,
+  ROOT_LOGGER,
+  SECRET_LOGGERS,
+} from './log-overrides.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
 import { formatPropertyLine } from './properties.ts';
 
@@ -114,7 +120,9 @@ function resolveLoggingOptions(input: PlanInput, overrides: LogOverrides | undef
       ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),
       ...(isAuditEnabled ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
       ...named.map((entry) => fileLoggers.find(([name]) => name === entry[0]) ?? entry),
-      ...(findOverride(overrides, HTTP_LOGGER) === 'DEBUG' ? [[HTTP_LOGGER, 'INFO'] as const] : []),
+      ...SECRET_LOGGERS.filter((name) => findOverride(overrides, name) === 'DEBUG').map(
+        (name) => [name, 'INFO'] as const,
+      ),
     ]),
     /** The files that the supervisor follows, each with its level and its loggers. */
     files,

@@ -1,9 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import { write } from '../../support/local-ensemble/member-actions.ts';
+import { openMemberSession, write } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   getTestJavaHome,
@@ -25,7 +26,9 @@ async function startMember(variables: Record<string, string> = {}) {
     launch(spec) {
       const command = launch(spec);
       env = command.env;
-      return command;
+      // The log passes through a reader that a test can pause.
+      const script = 'exec "$@" > >(echo $BASHPID >reader.pid; exec cat)';
+      return { env, file: 'bash', args: ['-c', script, 'bash', command.file, ...command.args] };
     },
   });
   onTestFinished(() => ensemble.close());
@@ -51,11 +54,14 @@ it.runIf(hasLogback).each(['text', 'json'])(
     await useSecretZnode(member);
     await waitForMemberLog(member, /Client credentials: .*(\n.*)?digest,'\*\*\*/);
     const hash = await crypto.subtle.digest('SHA-1', Buffer.from('app:hunter2'));
-    for (const secret of ['hunter2', Buffer.from('hunter2').toString('hex'), Buffer.from(hash).toString('base64')])
+    for (const secret of [
+      'hunter2',
+      Buffer.from('hunter2').toString('hex'),
+      Buffer.from(hash).toString('base64'),
+    ])
       expect(member.readLog()).not.toContain(secret);
 
     expect(await run('log-level reset')).toMatchObject({ exitCode: 0 });
-    await write(member, '/unlogged', '');
     expect(await run(`log-level DEBUG --logger ${PROCESSOR} --for 8s`)).toMatchObject({ exitCode: 0 });
     const start = member.readLog().length;
     await write(member, '/logged', '');
@@ -64,9 +70,30 @@ it.runIf(hasLogback).each(['text', 'json'])(
     expect(member.readLog().slice(start)).not.toMatch(/Permission requested/);
     expect((await run('status')).stdout).not.toContain('log level');
     const end = member.readLog().length;
-    await write(member, '/unlogged', 'again');
+    await write(member, '/later', '');
     expect(member.readLog().slice(end)).not.toContain('DEBUG');
     expect(member.jvmPid()).toBe(pid);
+  },
+);
+
+it.runIf(hasLogback)(
+  'at DEBUG, the server and its probes do not wait for the reader of the log',
+  async () => {
+    const { member, run } = await startMember();
+    expect(await run('log-level DEBUG')).toMatchObject({ exitCode: 0 });
+    const reader = Number(readFileSync(join(member.directory, 'reader.pid'), 'utf8'));
+    process.kill(reader, 'SIGSTOP');
+    try {
+      const session = await openMemberSession(member);
+      for (let count = 0; count < 3_000; count += 1)
+        expect(await session.get('/zookeeper')).toMatchObject({ kind: 'done' });
+      await write(member, '/written', '');
+      await session.close();
+      expect(await run('log-level reset')).toMatchObject({ exitCode: 0 });
+      expect(await run('ready')).toMatchObject({ exitCode: 0 });
+    } finally {
+      process.kill(reader, 'SIGCONT');
+    }
   },
 );
 

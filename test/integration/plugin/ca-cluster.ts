@@ -39,7 +39,7 @@ export class CaCluster {
   deploy(values: string): void {
     for (const side of SIDES) {
       const [, generation, stage] = new RegExp(`${side.key}.generation=(\\d+).*=(\\w+)`).exec(values) ?? [];
-      const index = side.stages.findIndex((each) => each === stage);
+      const index = (side.stages as readonly unknown[]).indexOf(stage);
       if (stage) this.steps[side.side] = (Number(generation) - 2) * side.stages.length + index + 1;
       const now = locate(side, this.steps[side.side]);
       const [old, next] = [
