@@ -1,4 +1,7 @@
 import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished } from 'vitest';
+import { eventually } from '../cluster-ensemble/cluster.ts';
 import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { grantRole, PLUGIN_RULES, PLUGIN_USER } from '../cluster-ensemble/plugin-role.ts';
 
@@ -16,11 +19,20 @@ export function grantCaPermissions(namespace: Namespace): Promise<void> {
   );
 }
 
-/** Runs `kubectl zk ca replace`. With a chart, it runs as the administrator, because Helm needs more permissions. */
-export async function replaceCa(namespace: Namespace, flags: string, { interruptAfterSeconds = 0 } = {}) {
-  const program = flags.includes('--chart') ? [PLUGIN] : ['kubectl', 'zk'];
-  const command = [...program, ...`ca replace ${flags} --save-to zk-cas`.split(' ')];
-  const timeout = ['--preserve-status', '--signal=INT', String(interruptAfterSeconds)];
-  const { exitCode, stdout, stderr } = await namespace.tryRun('timeout', ...timeout, ...command);
-  return { exitCode, output: `${stdout}\n${stderr}`, next: /^Set (\S+)$/m.exec(stdout)?.[1] };
+/**
+ * Runs `kubectl zk ca replace`. With a chart, it runs as the administrator, because Helm needs more permissions. Ctrl-C is pressed
+ * once `kubectl zk status` matches `interruptAt`.
+ */
+export async function replaceCa(namespace: Namespace, flags: string, interruptAt?: RegExp) {
+  const program = flags.includes('--chart') ? PLUGIN : 'kubectl-zk';
+  const args = `ca replace ${flags} --save-to zk-cas`.split(' ');
+  const subprocess = execa(program, args, { ...namespace.processOptions, stdin: 'ignore', all: true, reject: false });
+  onTestFinished(() => void subprocess.kill());
+  if (interruptAt !== undefined) {
+    await eventually(async () => expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toMatch(interruptAt));
+    subprocess.kill('SIGINT');
+  }
+  const { exitCode, all: output } = await subprocess;
+  process.stderr.write(`$ kubectl zk ${args.join(" ")}\n${output}\n`);
+  return { exitCode, output, next: /^Set (\S+)$/m.exec(output)?.[1] };
 }

@@ -23,7 +23,7 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
   const namespace = await useNamespace('replace-ca');
   const release = await installProduction(
     namespace,
-    '--set=tls.certManager.clients={app,leaked}',
+    '--set=tls.certManager.clients={app,leaked},backup.enabled=false',
     `--set=tls.certManager.keystores.jks.create=true,tls.certManager.keystores.jks.password=${STORE_PASSWORD}`,
   );
   const leaked = await readTlsSecret(namespace, 'zk-client-leaked');
@@ -56,12 +56,11 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
       expect([await connect(2888, client), await connect(3888, client)]).toEqual(['refused', 'refused']);
   };
   const listNames = () => namespace.kubectl('get', 'secrets,certificates', '--output=name');
-  const interrupt = { interruptAfterSeconds: 60 };
 
   expect((await replaceCa(namespace, 'clients')).output).toContain('needs these permissions');
   await grantCaPermissions(namespace);
   expect(await replaceCa(namespace, 'clients --chart chart --dry-run')).toMatchObject({ exitCode: 0 });
-  expect(await replaceCa(namespace, 'clients --chart chart', interrupt)).toMatchObject({ exitCode: 130 });
+  expect(await replaceCa(namespace, 'clients --chart chart', /at the stage trust/)).toMatchObject({ exitCode: 130 });
   // The writer has connected before its new certificate arrived.
   expect(await replaceCa(namespace, 'clients --chart chart')).toMatchObject({
     exitCode: 1,
@@ -77,7 +76,7 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
   expect(await connect(3181, await readTlsSecret(namespace, 'zk-client-leaked'))).toBe('accepted');
 
   // As with GitOps, this replacement goes on without the chart.
-  expect(await replaceCa(namespace, 'members --chart chart', { interruptAfterSeconds: 40 })).toMatchObject({
+  expect(await replaceCa(namespace, 'members --chart chart', /at the stage trust/)).toMatchObject({
     exitCode: 130,
   });
   for (const stage of ['issue', 'done']) {
@@ -110,7 +109,7 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
   const generations = (await namespace.shell(restore)).match(/tls\.\S+=2/g) ?? [];
   await namespace.helm(
     ...['install', 'zk', 'chart', '--timeout=7m', '--values=chart/values-production.yaml', ...MANAGED_FLAGS],
-    `--set=${['replicaCount=1', ...generations]}`,
+    `--set=${['replicaCount=1', 'backup.enabled=false', ...generations]}`,
   );
   expect(await connect(3181, { ...application, servername: 'zk', rejectUnauthorized: true })).toBe(
     'accepted',
