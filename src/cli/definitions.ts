@@ -4,7 +4,11 @@ import { connectStringType, znodePathType } from '../config/ensemble/connect-str
 import { defineValueType, type ValueParseResult } from '../config/settings/setting.ts';
 import { podName } from '../config/settings/types/hosts.ts';
 import { duration, integerInRange } from '../config/settings/types/numbers.ts';
-import { createDurationOption, createLevelArgument, createLoggerOption } from '../operations/log-level-flags.ts';
+import {
+  createDurationOption,
+  createLevelArgument,
+  createLoggerOption,
+} from '../operations/log-level-flags.ts';
 import { invalidFlagError } from '../util/exit-codes.ts';
 import { parseZooKeeperVersion } from '../zookeeper/version.ts';
 

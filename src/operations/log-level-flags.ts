@@ -17,7 +17,10 @@ export const createLevelArgument = () =>
 export const createLoggerOption = () =>
   new Option('--logger <name>', 'a Java class or package (default: the root logger)').argParser((text) => {
     if (LOGGER_PATTERN.test(text)) return text;
-    throw new CliError(ExitCode.wrongFlags, '--logger needs a Java class or package, such as org.apache.zookeeper');
+    throw new CliError(
+      ExitCode.wrongFlags,
+      '--logger needs a Java class or package, such as org.apache.zookeeper',
+    );
   });
 
 export const createDurationOption = () =>

@@ -43,7 +43,10 @@ export const StatusInfoSchema = v.object({
   recentlySlowedSeconds: lenient(CountSchema),
   /** The levels that `log-level` has set. */
   logLevels: lenient(
-    listOf(v.object({ logger: textMatching(LOGGER_PATTERN), level: WordSchema, secondsLeft: CountSchema }), MAX_OVERRIDES),
+    listOf(
+      v.object({ logger: textMatching(LOGGER_PATTERN), level: WordSchema, secondsLeft: CountSchema }),
+      MAX_OVERRIDES,
+    ),
   ),
   /** Whom each port admits. */
   access: lenient(listOf(PortAccessSchema, MAX_PORTS)),

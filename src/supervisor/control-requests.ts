@@ -6,7 +6,15 @@ import { isObject } from '../util/json.ts';
 import type { SupervisorScope } from './scope.ts';
 
 /** A request is a JSON object that has one of these keys. */
-const REQUEST_NAMES = ['announceStop', 'hold', 'consent', 'replace', 'confirmRestore', 'scale', 'logLevel'] as const;
+const REQUEST_NAMES = [
+  'announceStop',
+  'hold',
+  'consent',
+  'replace',
+  'confirmRestore',
+  'scale',
+  'logLevel',
+] as const;
 type RequestName = (typeof REQUEST_NAMES)[number];
 
 /** Passes each request to the part of the supervisor that currently handles it. */

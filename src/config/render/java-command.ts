@@ -1,4 +1,3 @@
-import { encodePath } from './logging.ts';
 import type { Variables } from '../../util/input.ts';
 import { MIB } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
@@ -8,6 +7,7 @@ import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
 import { formatBytes } from '../settings/types/numbers.ts';
 import { getUserValue } from './entry.ts';
+import { encodePath } from './logging.ts';
 import type { PlanInput } from './plan-input.ts';
 import { getServerConfigPath } from './zoo-cfg.ts';
 

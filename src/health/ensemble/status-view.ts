@@ -327,7 +327,9 @@ function listMemberProblems(
 function describeProblems({ problems, details }: MemberSummary, platform: Platform | undefined): string[] {
   const messages = [...problems];
   for (const { logger, level, secondsLeft } of details?.logLevels ?? [])
-    messages.push(`the log level of ${logger} is ${level} for another ${formatTimeSpan(secondsLeft * 1_000)}`);
+    messages.push(
+      `the log level of ${logger} is ${level} for another ${formatTimeSpan(secondsLeft * 1_000)}`,
+    );
   if (details?.leaseLapseSeconds) {
     messages.push(
       `no quorum has confirmed the leader within 1 s for the last ${formatTimeSpan(details.leaseLapseSeconds * 1_000)}, so sync and reconnecting clients have to wait; check the followers for pauses, and the network between the members`,

@@ -22,7 +22,10 @@ export async function logLevel(
       ? 'its image is too old for log-level'
       : stderr.replace(/^error: /, '');
     if (exitCode !== 0) session.log(`${getName(pod)}: ${problem}`);
-    else session.print(`${getName(pod)}: ${dryRun ? 'dry run, so its log level was not changed' : stdout.trim()}`);
+    else
+      session.print(
+        `${getName(pod)}: ${dryRun ? 'dry run, so its log level was not changed' : stdout.trim()}`,
+      );
     return exitCode;
   };
   const pods = ensemble.pods.filter((pod) => (ensemble.namedPod ?? getName(pod)) === getName(pod));

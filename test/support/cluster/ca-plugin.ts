@@ -26,13 +26,19 @@ export function grantCaPermissions(namespace: Namespace): Promise<void> {
 export async function replaceCa(namespace: Namespace, flags: string, interruptAt?: RegExp) {
   const program = flags.includes('--chart') ? PLUGIN : 'kubectl-zk';
   const args = `ca replace ${flags} --save-to zk-cas`.split(' ');
-  const subprocess = execa(program, args, { ...namespace.processOptions, stdin: 'ignore', all: true, reject: false });
+  const subprocess = execa(program, args, {
+    ...namespace.processOptions,
+    stdin: 'ignore',
+    all: true,
+    reject: false,
+  });
   onTestFinished(() => void subprocess.kill());
   if (interruptAt !== undefined) {
-    await eventually(async () => expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toMatch(interruptAt));
+    await eventually(async () =>
+      expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toMatch(interruptAt),
+    );
     subprocess.kill('SIGINT');
   }
   const { exitCode, all: output } = await subprocess;
-  process.stderr.write(`$ kubectl zk ${args.join(" ")}\n${output}\n`);
   return { exitCode, output, next: /^Set (\S+)$/m.exec(output)?.[1] };
 }

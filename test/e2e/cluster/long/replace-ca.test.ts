@@ -60,7 +60,9 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
   expect((await replaceCa(namespace, 'clients')).output).toContain('needs these permissions');
   await grantCaPermissions(namespace);
   expect(await replaceCa(namespace, 'clients --chart chart --dry-run')).toMatchObject({ exitCode: 0 });
-  expect(await replaceCa(namespace, 'clients --chart chart', /at the stage trust/)).toMatchObject({ exitCode: 130 });
+  expect(await replaceCa(namespace, 'clients --chart chart', /at the stage trust/)).toMatchObject({
+    exitCode: 130,
+  });
   // The writer has connected before its new certificate arrived.
   expect(await replaceCa(namespace, 'clients --chart chart')).toMatchObject({
     exitCode: 1,

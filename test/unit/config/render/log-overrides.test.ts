@@ -16,7 +16,12 @@ const render = async (overrides: Record<string, string>) =>
   renderLoggingConfig((await resolve()).input, new Map(Object.entries(overrides))).content;
 
 it.each<[string, Record<string, string>, string, string]>([
-  ['a package includes the loggers that the supervisor reads', { [QUORUM]: 'DEBUG' }, `${QUORUM}.Learner`, 'DEBUG'],
+  [
+    'a package includes the loggers that the supervisor reads',
+    { [QUORUM]: 'DEBUG' },
+    `${QUORUM}.Learner`,
+    'DEBUG',
+  ],
   ['those loggers are never silenced', { [`${QUORUM}.Learner`]: 'ERROR' }, `${QUORUM}.Learner`, 'WARN'],
   ['the nearest override counts', { ROOT: 'DEBUG', [QUORUM]: 'WARN' }, `${QUORUM}.Learner`, 'WARN'],
   ['Jetty does not log its headers', { org: 'DEBUG' }, 'org.eclipse.jetty', 'INFO'],
@@ -26,7 +31,9 @@ it.each<[string, Record<string, string>, string, string]>([
 });
 
 it('the server waits for no reader of the log while a level is changed, and drops no line afterwards', async () => {
-  expect(await render({ ROOT: 'DEBUG' })).toMatch(/<neverBlock>true.*<root level="DEBUG">\s*<appender-ref ref="QUEUE"/s);
+  expect(await render({ ROOT: 'DEBUG' })).toMatch(
+    /<neverBlock>true.*<root level="DEBUG">\s*<appender-ref ref="QUEUE"/s,
+  );
   expect(await render({})).not.toContain('QUEUE');
 });
 
