@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
@@ -152,7 +156,7 @@ public final class ClientSampler {
         if (remote == null) return;
         out.write(String.format(
                 Locale.ROOT,
-                "connection %x %s %d %d %d %d %s %d\n",
+                "connection %x %s %d %d %d %d %s %d %s\n",
                 connection.getSessionId(),
                 remote.getAddress().getHostAddress(),
                 remote.getPort(),
@@ -160,7 +164,24 @@ public final class ClientSampler {
                 connection.getOutstandingRequests(),
                 countWatches(tree, connection),
                 connection.getLastOperation(),
-                slowedMs));
+                slowedMs,
+                describeCertificate(connection)));
+    }
+
+    /** Returns the names in the client's certificate as a query string, or a dash. NIO has no TLS, and throws. */
+    private static String describeCertificate(ServerCnxn connection) {
+        Certificate[] chain;
+        try {
+            chain = connection.getClientCertificateChain();
+        } catch (UnsupportedOperationException error) {
+            return "-";
+        }
+        if (chain == null || chain.length == 0) return "-";
+        X509Certificate certificate = (X509Certificate) chain[0];
+        String subject = certificate.getSubjectX500Principal().getName();
+        String issuer = certificate.getIssuerX500Principal().getName();
+        return "subject=" + URLEncoder.encode(subject, StandardCharsets.UTF_8) + "&issuer="
+                + URLEncoder.encode(issuer, StandardCharsets.UTF_8);
     }
 
     /** Returns -1 if the watches cannot be counted by connection. */
