@@ -64,7 +64,7 @@ export async function observeVolumes(session: Session, name: string) {
 /** Replaces the pods whose file system grows only when it is mounted again. */
 async function remount(
   session: Session,
-  { ensemble, sets, pausedSets }: Release,
+  { ensemble, voters, sets, pausedSets }: Release,
   volumes: readonly MemberVolume[],
   timeoutMs: number,
 ): Promise<void> {
@@ -81,7 +81,14 @@ async function remount(
   const [next] = pods;
   if (next === undefined || !ensemble.pods.every(isReady)) return;
   session.print(`restarting ${getName(next)}, so that its volume grows`);
-  await restart(session, getName(next), { timeout: timeoutMs, isUnattended: true });
+  await restart(session, getName(next), {
+    timeout: timeoutMs,
+    isUnattended: true,
+    async shouldEnd() {
+      const current = await loadRelease(session, getName(voters));
+      return current === undefined || current.pausedSets.length > 0 || isOutdated(next, current.sets);
+    },
+  });
 }
 
 /** Runs until it is interrupted, because members that are added later get PVCs of the original size. */

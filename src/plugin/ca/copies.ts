@@ -1,5 +1,6 @@
 /** `kubectl zk ca save` and `restore`. Neither overwrites the only copy of a key. */
 import type { ChangeFlags } from '../../operations/announce.ts';
+import { getName, type StatefulSet } from '../../operations/cluster/resources.ts';
 import { SIDES } from '../../operations/upgrade-status/ca-steps.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import {
@@ -73,12 +74,34 @@ function selectCopies(
   );
 }
 
+function findNewestGeneration(names: readonly string[], authority: string): number {
+  const parts = names
+    .filter((name) => !name.endsWith('-cross'))
+    .map((name) => CA_NAME.exec(name)?.groups ?? {});
+  const own = parts.filter((part) => part['authority'] === authority);
+  return Math.max(0, ...own.map((part) => Number(part['generation'] ?? 1)));
+}
+
+/** A CA that has a successor may have leaked, so it must not sign certificates again. */
+function refuseReplacedCas(set: StatefulSet, saved: readonly string[], directory: string): void {
+  const own = saved.filter((ca) => CA_NAME.exec(ca)?.groups?.['ensemble'] === getName(set));
+  for (const { authority, key } of SIDES) {
+    const [used, newest] = [
+      findNewestGeneration(listActiveCas(set), authority),
+      findNewestGeneration(own, authority),
+    ];
+    if (used > 0 && newest > used)
+      throw new CliError(
+        ExitCode.refused,
+        `${getName(set)} uses generation ${used} of the ${authority}, which generation ${newest} in ${directory} has replaced, so nothing was changed. Reinstall with tls.certManager.${key}.generation=${newest}. If you have abandoned that generation, move its copy away.`,
+      );
+  }
+}
+
 /** Names the values with which a new installation uses the newest CAs, and not ones that they have replaced. */
 function describeGenerations(names: readonly string[]): string[] {
-  const parts = names.map((name) => CA_NAME.exec(name)?.groups ?? {});
   return SIDES.flatMap(({ authority, key }) => {
-    const own = parts.filter((part) => part['authority'] === authority);
-    const newest = Math.max(...own.map((part) => Number(part['generation'] ?? 1)));
+    const newest = findNewestGeneration(names, authority);
     return newest > 1
       ? `To use the newest CA, install with tls.certManager.${key}.generation=${newest}.`
       : [];
@@ -97,6 +120,7 @@ export async function restore(
   const changed = [...copies].filter(([ca, files]) => identifyKey(existing.get(ca)) !== identifyKey(files));
   // In a new namespace there is nothing to reissue, and cert-manager may not be installed yet.
   const { statefulsets } = await cluster.get(['statefulsets']);
+  for (const set of statefulsets) refuseReplacedCas(set, [...copies.keys()], directory);
   const active = statefulsets.flatMap((set) => listActiveCas(set)).filter((ca) => copies.has(ca));
   const { certificates } = active.length > 0 ? await cluster.get(['certificates']) : { certificates: [] };
   const listSecrets = (ca: string) => listIssuedBy(certificates, ca).map(({ spec }) => spec.secretName);
@@ -127,6 +151,9 @@ export async function restore(
     await waitForIssuance(session, timeout, ca, listSecrets(ca));
   }
   print(dryRun ? 'Dry run: nothing was changed.' : `The namespace ${cluster.namespace} has the saved CAs.`);
-  if (active.length === 0) for (const line of describeGenerations([...copies.keys()])) print(line);
+  if (active.length > 0) return 0;
+  for (const line of describeGenerations([...copies.keys()])) print(line);
+  if (changed.some(([ca]) => existing.has(ca)))
+    print('After you install the chart, repeat this command to reissue the certificates.');
   return 0;
 }

@@ -4,7 +4,7 @@ import { awaitAll, type Session } from '../../operations/session.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { measure, PodNames } from '../commands/top.ts';
 
-/** Lists the connected clients whose certificate is not from `issuer`, and the members that cannot tell. */
+/** Lists the connected clients that use TLS without a certificate from `issuer`, and the members that cannot tell. */
 export async function describeOldClients(
   session: Session,
   pods: readonly Pod[],
@@ -27,10 +27,14 @@ export async function describeOldClients(
   );
   const old = members
     .flatMap(({ sessions }) => sessions)
-    .filter(({ certificate }) => certificate && certificate.issuer !== issuer);
+    .filter(({ certificate }) => certificate && certificate.issuer !== issuer)
+    .filter(({ certificate, address }) => certificate?.issuer !== '' || !isLoopback(address));
   const names = await new PodNames(session).find(old.map(({ address }) => address));
   const lines = [
-    ...old.map(({ address, certificate }) => `${certificate?.subject} at ${names.get(address) ?? address}`),
+    ...old.map(
+      ({ address, certificate }) =>
+        `${certificate?.subject || 'a TLS client without a certificate'} at ${names.get(address) ?? address}`,
+    ),
     ...members.flatMap(({ name, problem }) =>
       problem ? `any client of ${name}, which cannot tell: ${problem}` : [],
     ),

@@ -7,6 +7,7 @@ import {
   formatValues,
   locate,
   readDeclaredStep,
+  SIDES,
   type Side,
 } from '../../operations/upgrade-status/ca-steps.ts';
 import { describeDeclaration, loadRelease, type Release } from '../../operations/upgrade-status/release.ts';
@@ -92,7 +93,7 @@ export async function replace(
     }
     await upgrade(replacement, step + 1);
   }
-  await deleteOtherGenerations(replacement);
+  await deleteOtherGenerations(replacement, lastStep);
   session.print(`The replacement is complete. Keep ${formatStep(replacement, lastStep)} in your values.`);
   return 0;
 }
@@ -150,16 +151,24 @@ async function preview(replacement: Replacement, step: number, lastStep: number)
     session.print(
       `would ${flags.chart ? 'upgrade with' : 'ask you to set'} ${formatStep(replacement, next)}`,
     );
+  if (replacement.helmRelease !== undefined && step <= lastStep - side.stages.length + 1)
+    session.print("would delete Helm's earlier revisions, so that no rollback skips a stage");
   const { ca } = nameGeneration(name, side, generation);
   session.print(`would save ${ca} in ${flags.saveTo}, and then delete the other generations`);
   session.print('Dry run: nothing was changed.');
   return 0;
 }
 
-function runUpgrade(replacement: Replacement, step: number, ...args: readonly string[]): Promise<void> {
+async function runUpgrade(replacement: Replacement, step: number, ...args: readonly string[]): Promise<void> {
   const { session, helmRelease = '', flags } = replacement;
   const { chart = '', helmArg = [], timeout } = flags;
-  const values = ['--reuse-values', `--set=${formatStep(replacement, step)}`];
+  // --reuse-values would undo the last stage of the other CA, if Helm was interrupted after it had applied that.
+  const { voters } = await requireRelease(replacement);
+  const otherStages = SIDES.flatMap((side) => {
+    const declared = side === replacement.side ? undefined : readDeclaredStep(voters, side);
+    return declared ? `--set=${formatStep({ ...replacement, side }, declared)}` : [];
+  });
+  const values = ['--reuse-values', `--set=${formatStep(replacement, step)}`, ...otherStages];
   return session.tools.runHelm([
     'upgrade',
     helmRelease,
@@ -184,11 +193,21 @@ async function upgrade(replacement: Replacement, step: number): Promise<void> {
     );
 }
 
-/** Waits until every member runs with the declared stage. */
-function waitForMembers(replacement: Replacement): Promise<void> {
+/** Loads the release, and throws if someone else has changed its stage, for example by a rollback. */
+async function requireReleaseAt(replacement: Replacement, step: number): Promise<Release> {
+  const release = await requireRelease(replacement);
+  if (requireStep(release.voters, replacement.side) === step) return release;
+  throw new CliError(
+    ExitCode.noAnswer,
+    'another upgrade or a rollback has changed the stage, so no CA was deleted. To continue, repeat this command.',
+  );
+}
+
+/** Waits until every member runs with the given stage. */
+function waitForMembers(replacement: Replacement, step: number): Promise<void> {
   const { session, name, flags } = replacement;
   return waitUntil(session, flags.timeout, async () => {
-    const { ensemble, sets } = await requireRelease(replacement);
+    const { ensemble, sets } = await requireReleaseAt(replacement, step);
     const { version, checksums, caSteps } = describeDeclaration(name, sets);
     if (checksums.voters) {
       const record = await readRecord(session, name);
@@ -209,7 +228,7 @@ async function leaveStage(replacement: Replacement, step: number): Promise<strin
   const { session, side } = replacement;
   const { stage } = locate(side, step);
   if (stage === 'done') return undefined;
-  await waitForMembers(replacement);
+  await waitForMembers(replacement, step);
   // A revision from before the replacement may have no hook that refuses a rollback to it.
   const revisions = stage === side.stages[0] ? await listEarlierRevisions(replacement) : [];
   if (revisions.length > 0) {
@@ -287,7 +306,7 @@ async function findOldClients(replacement: Replacement): Promise<string | undefi
   );
   return clients.length === 0
     ? undefined
-    : ['These clients are connected with the old CA:', ...clients].join('\n  ');
+    : ['These connected clients may still use the old CA:', ...clients].join('\n  ');
 }
 
 /** Lists the Certificates and Secrets of the earlier generations, and of a later one that was abandoned. */
@@ -305,16 +324,17 @@ function saveSuccessor({ session, side, name, generation, flags }: Replacement):
   return saveCas(session, flags.saveTo, [nameGeneration(name, side, generation).ca], flags);
 }
 
-async function deleteOtherGenerations(replacement: Replacement): Promise<void> {
+async function deleteOtherGenerations(replacement: Replacement, step: number): Promise<void> {
   const { session, side, name, generation, flags } = replacement;
   const { ca, served } = nameGeneration(name, side, generation);
-  await waitForMembers(replacement);
+  await waitForMembers(replacement, step);
   // A CA that cert-manager has silently created anew would be no successor.
   await waitForIssuance(session, flags.timeout, ca, [served]);
   await saveSuccessor(replacement);
   const leftovers = await listLeftovers(replacement);
   if (leftovers.length === 0) return;
   await announceLoss(session, `Deleting ${leftovers.join(', ')}. You then cannot go back.`, flags);
+  await requireReleaseAt(replacement, step);
   // cert-manager would fill a Secret again while its Certificate exists.
   for (const type of ['certificates', 'secrets'] as const) await session.cluster.delete(type, leftovers);
 }

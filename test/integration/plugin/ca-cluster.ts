@@ -27,6 +27,8 @@ export class CaCluster {
   clientCertificate: object | null | undefined = null;
   isInstalled = true;
   mayDelete = true;
+  lastHelmCommand = '';
+  onPrint?: (text: string) => unknown;
   /** Ctrl-C comes just after this number of changes. */
   interruptAfter = Number.POSITIVE_INFINITY;
   #nowMs = Date.now();
@@ -87,7 +89,10 @@ export class CaCluster {
   /** Runs `kubectl zk ca`. DIR stands for the directory of the copies. */
   async run(line: string) {
     const lines: string[] = [];
-    const print = (text: string) => void lines.push(text);
+    const print = (text: string) => {
+      lines.push(text);
+      this.onPrint?.(text);
+    };
     let exitCode = 0;
     const run = async (action: (connect: () => Promise<CaSession>) => Promise<number>) => {
       exitCode = await action(async () => this.#connect(print));
@@ -190,6 +195,7 @@ export class CaCluster {
       },
       runHelm: async (args) => {
         if (args.includes('--dry-run=server')) return;
+        this.lastHelmCommand = args.join(' ');
         const newest = Math.max(...this.revisions.keys());
         this.revisions.set(newest, 'superseded').set(newest + 1, 'deployed');
         this.deploy(args.find((arg) => arg.startsWith('--set=tls.')) ?? '');

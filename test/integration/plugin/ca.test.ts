@@ -52,6 +52,13 @@ describe('save and restore', () => {
     expect(cluster.secrets.get('zk-clients-ca-2')).toEqual(ca);
   });
 
+  it('refuse to bring back a CA that has been replaced', async () => {
+    const [old, fresh] = [new CaCluster(), new CaCluster()];
+    for (const line of ['save DIR', CLIENTS]) await old.run(line);
+    expect(await fresh.run(`restore ${old.directory}`)).toEqual(result(78, 'clientsCa.generation=2'));
+    expect(fresh.changes).toEqual([]);
+  });
+
   it('change nothing if a copy is damaged', async () => {
     const cluster = new CaCluster();
     await cluster.run('save DIR');
@@ -113,6 +120,10 @@ describe('replace', () => {
       (cluster) =>
         Object.assign(cluster, { clientCertificate: { subject: 'CN=app', issuer: 'CN=zk-clients-ca' } }),
     ],
+    [
+      'without a certificate at web',
+      (cluster) => Object.assign(cluster, { clientCertificate: { subject: '', issuer: '' } }),
+    ],
     ['zk-0, which cannot tell', (cluster) => Object.assign(cluster, { clientCertificate: undefined })],
     ['the Issuer zk-clients-ca: mine', (cluster) => cluster.certificates.set('mine', 'zk-clients-ca')],
   ])('stops before the old CA is removed, and names %s', async (text, change) => {
@@ -126,6 +137,21 @@ describe('replace', () => {
   it('does not stop for a client with the new CA', async () => {
     const clientCertificate = { subject: 'CN=app', issuer: 'CN=zk-clients-ca-2' };
     expect(await Object.assign(new CaCluster(), { clientCertificate }).run(CLIENTS)).toEqual(result(0));
+  });
+
+  it('deletes no CA if the last stage is rolled back meanwhile', async () => {
+    const cluster = new CaCluster();
+    cluster.deploy('quorumCa.generation=2,stage=done');
+    cluster.onPrint = (text) =>
+      text.startsWith('Deleting') && cluster.deploy('quorumCa.generation=2,stage=issue');
+    expect(await cluster.run('replace members --save-to DIR')).toEqual(result(69, 'no CA was deleted'));
+    expect(cluster.changes).toEqual([]);
+  });
+
+  it('keeps the stage of the other CA in each upgrade', async () => {
+    const cluster = new CaCluster();
+    for (const line of [CLIENTS, MEMBERS]) await cluster.run(line);
+    expect(cluster.lastHelmCommand).toContain('clientsCa.generation=2,tls.certManager.clientsCa.stage=done');
   });
 
   it('deletes no CA unless its successor is saved', async () => {

@@ -47,9 +47,8 @@ it('the steps of the manual recover from deleted CAs, with and without a copy', 
 
   await loseAuthorities();
   expect((await replaceCa(namespace, 'clients --chart chart')).output).toContain('no longer has the CA');
+  expect(await replaceCa(namespace, 'members --chart chart')).toMatchObject({ exitCode: 0 });
   await namespace.shell('kubectl zk ca save new-cas; kubectl zk ca restore new-cas');
   await eventually(async () => expect(await connectBoth()).toEqual(['accepted', 'accepted']));
   expect(await connect({ ...firstFiles, rejectUnauthorized: false })).toBe('refused');
-  expect(await replaceCa(namespace, 'members --chart chart')).toMatchObject({ exitCode: 0 });
-  expect(await connectBoth()).toEqual(['accepted', 'accepted']);
 });

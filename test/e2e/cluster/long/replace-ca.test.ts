@@ -66,7 +66,7 @@ it('the plugin replaces each CA although it is interrupted, locks out only the o
   // The writer has connected before its new certificate arrived.
   expect(await replaceCa(namespace, 'clients --chart chart')).toMatchObject({
     exitCode: 1,
-    output: expect.stringMatching(/connected with the old CA:\n {2}CN=app at ledger\n/),
+    output: expect.stringMatching(/still use the old CA:\n {2}CN=app at ledger\n/),
   });
   await verifyStage();
   expect(await connect(3181, leaked)).toBe('accepted');

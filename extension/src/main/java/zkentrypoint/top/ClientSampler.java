@@ -168,7 +168,7 @@ public final class ClientSampler {
                 describeCertificate(connection)));
     }
 
-    /** Returns the names in the client's certificate as a query string, or a dash. NIO has no TLS, and throws. */
+    /** Returns the names in the client's certificate as a query string, or a dash for plaintext. NIO throws. */
     private static String describeCertificate(ServerCnxn connection) {
         Certificate[] chain;
         try {
@@ -176,7 +176,7 @@ public final class ClientSampler {
         } catch (UnsupportedOperationException error) {
             return "-";
         }
-        if (chain == null || chain.length == 0) return "-";
+        if (chain == null || chain.length == 0) return connection.isSecure() ? "subject=&issuer=" : "-";
         X509Certificate certificate = (X509Certificate) chain[0];
         String subject = certificate.getSubjectX500Principal().getName();
         String issuer = certificate.getIssuerX500Principal().getName();
