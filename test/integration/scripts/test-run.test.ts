@@ -32,7 +32,7 @@ const PASSING_STUBS = {
   'scripts/cluster': 'shift 2; [ "$1" != exec ] || { shift; exec "$@"; }',
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
-  'test/e2e/cluster/helm.test.ts': '',
+  'test/e2e/cluster/production.test.ts': '',
   'test/e2e/cluster/nightly/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
   'path/npm': '',
   'path/apt-get': '',
@@ -107,9 +107,9 @@ describe('scripts/test', () => {
   });
 
   it.each([
-    ['scripts/test --cluster', ['helm', 'upgrade']],
+    ['scripts/test --cluster', ['production', 'upgrade']],
     ['scripts/test --cluster upgrade', ['upgrade']],
-    ['.ci/run', ['helm']],
+    ['.ci/run', ['production']],
   ])('%s runs the cluster tests %j', async (command, names) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const run = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest }, { CI: 'true' });
@@ -117,7 +117,7 @@ describe('scripts/test', () => {
   });
 
   it('--cluster builds no image of the previous release for tests that do not use it', async () => {
-    const run = await runInCheckout('scripts/test --cluster helm', { 'scripts/earlier-image': 'exit 65' });
+    const run = await runInCheckout('scripts/test --cluster production', { 'scripts/earlier-image': 'exit 65' });
     expect(run.passed).toBe(true);
   });
 

@@ -30,6 +30,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'cli/archive-output.ts': ['writeFile'],
   // The plugin runs on the operator's machine, and keeps an archive in a temporary file.
   'operations/io/files.ts': ['appendFileSync', 'openSync', 'createReadStream', 'writeFileSync'],
+  // The plugin saves the CAs in a private directory that it has just created.
+  'plugin/io/ca-copies.ts': ['writeFileSync'],
   // This module opens a directory in order to lock it while a restore writes its files.
   'backup/io/stage-member.ts': ['openSync'],
 };
