@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { CHART_DEFAULTS } from '../../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import {
@@ -16,7 +17,6 @@ import {
 
 /** ZooKeeper 3.4 does not support dynamic reconfiguration. */
 const isZooKeeper34 = getTestZooKeeperHome().includes('zookeeper-3.4');
-const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
 
 const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
   fetchVerboseStatus({ host, port, timeoutMs: 2_000 });
@@ -60,7 +60,7 @@ function dropLastReconfig({ directory }: LocalMember): void {
 describe.skipIf(isZooKeeper34)('dynamic membership', () => {
   let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
   beforeAll(async () => {
-    ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch(DYNAMIC) });
+    ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch(CHART_DEFAULTS) });
   });
   afterAll(() => ensemble?.close());
 
@@ -148,7 +148,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     // Stop the second member so that `scale 2` has to wait. Removing the third member now would leave the ensemble
     // without a quorum.
     await stop(two);
-    const { file, env } = createEntrypointLaunch(DYNAMIC)({
+    const { file, env } = createEntrypointLaunch(CHART_DEFAULTS)({
       ...one,
       memberAddresses: ensemble.memberAddresses,
     });
@@ -219,7 +219,7 @@ it.skipIf(isZooKeeper34)(
   async () => {
     const { members, memberAddresses, close } = await createLocalEnsemble({
       size: 2,
-      launch: createEntrypointLaunch(DYNAMIC),
+      launch: createEntrypointLaunch(CHART_DEFAULTS),
     });
     try {
       const [one, two] = members;
@@ -245,7 +245,7 @@ it.skipIf(isZooKeeper34)(
     // With this syncLimit, the leader still counts the frozen voter as synced when it accepts the reconfig.
     const { members, memberAddresses, close, leader } = await createLocalEnsemble({
       size: 4,
-      launch: createEntrypointLaunch({ ...DYNAMIC, ZK_INIT_LIMIT: '1200', ZK_SYNC_LIMIT: '1200' }),
+      launch: createEntrypointLaunch({ ...CHART_DEFAULTS, ZK_INIT_LIMIT: '1200', ZK_SYNC_LIMIT: '1200' }),
     });
     onTestFinished(close);
     const [voters, joining] = [members.slice(0, 3), members[3]];

@@ -124,6 +124,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     sanity: ['--timeout 300ms'],
     inspect: ['', '--history'],
     top: ['--interval 10ms'],
+    'log-level': ['DEBUG --for 1s', 'reset'],
     'plan-tool-heap': ['zkCleanup.sh'],
     scale: ['1 --timeout 1s'],
     consent: ['00000000'],

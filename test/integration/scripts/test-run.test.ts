@@ -34,6 +34,9 @@ const PASSING_STUBS = {
   'node_modules/.bin/vitest': stubVitest('passed'),
   'test/e2e/cluster/production.test.ts': '',
   'test/e2e/cluster/nightly/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
+  'test/e2e/zookeeper/nightly/web-page.test.ts': '',
+  'test/e2e/zookeeper/restore.test.ts': '',
+  'test/e2e/container/member.test.ts': '',
   'path/npm': '',
   'path/apt-get': '',
   'path/micromamba': '',
@@ -97,13 +100,15 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it.each([
-    ['--remaining', 2],
-    ['--all', 0],
-  ])('%s leaves out the nightly files of %i suites', async (flag, count) => {
+  it('--remaining leaves out the nightly files with real servers and containers', async () => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
-    const { output } = await runInCheckout(`scripts/test ${flag}`, { 'node_modules/.bin/vitest': vitest });
-    expect(output.match(/--exclude \S+nightly/g) ?? []).toHaveLength(count);
+    const { output } = await runInCheckout('scripts/test --remaining', {
+      'node_modules/.bin/vitest': vitest,
+    });
+    expect(output.match(/(?<=test\/e2e\/(zookeeper|container)\/)\S*/g)).toEqual([
+      'restore.test.ts',
+      'member.test.ts',
+    ]);
   });
 
   it.each([
@@ -117,7 +122,9 @@ describe('scripts/test', () => {
   });
 
   it('--cluster builds no image of the previous release for tests that do not use it', async () => {
-    const run = await runInCheckout('scripts/test --cluster production', { 'scripts/earlier-image': 'exit 65' });
+    const run = await runInCheckout('scripts/test --cluster production', {
+      'scripts/earlier-image': 'exit 65',
+    });
     expect(run.passed).toBe(true);
   });
 
