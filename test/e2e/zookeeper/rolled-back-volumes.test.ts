@@ -21,6 +21,7 @@ import {
   fetchMemberFindingCodes,
   getTestZooKeeperVersion,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -32,8 +33,9 @@ const signal = (member: LocalMember, name: NodeJS.Signals) =>
   member.processes().map(({ pid }) => sendSignal(pid, name));
 
 /** Starts an ensemble, and copies the volumes of the first two members, as a VolumeSnapshot would. */
-async function startAndCopy() {
+async function startAndCopy(settings = {}) {
   const launch = createEntrypointLaunch({
+    ...settings,
     ZK_INIT_LIMIT: '40',
     ZK_SYNC_LIMIT: '20',
     ZK_EXTRA_CONFIG: 'preAllocSize=64',
@@ -160,7 +162,7 @@ it.runIf(hasExtension)(
 );
 
 it.runIf(hasExtension)('a leader that cannot be asked truncates nothing that is not copied', async () => {
-  const { copied, newer, startFromCopies } = await startAndCopy();
+  const { copied, newer, startFromCopies } = await startAndCopy(STATIC_MEMBERSHIP);
   const stateBefore = join(newer.directory, 'state-before.json');
   const statePath = join(newer.directory, 'data/zk-entrypoint.json');
   cpSync(statePath, stateBefore);

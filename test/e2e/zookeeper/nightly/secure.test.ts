@@ -36,6 +36,8 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
         ZK_SECURE_CLIENT_PORT: String(SECURE_CLIENT_PORT),
         ZK_PEER_KEY_FILE: 'peer-key',
         ZK_EXTRA_CONFIG_FILE: 'extra-config',
+        // Dynamic membership needs the superuser for itself.
+        ZK_MEMBERSHIP: 'static',
         ZK_SUPER_DIGEST_FILE: 'super-digest',
         ZK_QUORUM_USER: 'zk',
         ZK_QUORUM_PASSWORD_FILE: 'quorum-password',
