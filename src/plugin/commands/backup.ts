@@ -62,7 +62,7 @@ const StatusOutputSchema = v.object({
   quorum: v.object({ exists: v.boolean() }),
 });
 
-/** If the given pod reaches no serving member, returns another pod that serves in a quorum. */
+/** If the given pod reaches no serving member, returns another pod that reaches a quorum, if possible one that serves. */
 async function findQuorumWithout(
   session: Session,
   ensemble: Ensemble,
@@ -82,13 +82,10 @@ async function findQuorumWithout(
   if (others.length === 0) return undefined;
   const [own, ...statuses] = await awaitAll([pod, ...others].map(queryStatus));
   if (own?.members.some(({ serves }) => serves)) return undefined;
-  return others.find((other, index) => {
-    const status = statuses[index];
-    return (
-      status?.quorum.exists &&
-      status.members.some(({ name, serves }) => serves && name.split('.')[0] === other)
-    );
-  });
+  const witnesses = others.filter((_, index) => statuses[index]?.quorum.exists);
+  const serving = statuses.flatMap((status) => status?.members.filter(({ serves }) => serves) ?? []);
+  // The server list may have other names than the pods.
+  return witnesses.find((other) => serving.some(({ name }) => name.split('.')[0] === other)) ?? witnesses[0];
 }
 
 async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {

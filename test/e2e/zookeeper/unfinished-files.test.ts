@@ -13,6 +13,7 @@ import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
+  STATIC_MEMBERSHIP,
   startMembers,
   takesSnapshotAtStart,
   waitForServingMembers,
@@ -25,7 +26,10 @@ const getSnapshotPath = ({ directory }: LocalMember, zxid: string) =>
 const cutInHalf = (path: string) => truncateSync(path, Math.floor(statSync(path).size / 2));
 
 async function startWithData(env: Record<string, string> = {}) {
-  const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(env) });
+  const ensemble = await startMembers({
+    size: 3,
+    launch: createEntrypointLaunch({ ...STATIC_MEMBERSHIP, ...env }),
+  });
   onTestFinished(() => ensemble.close());
   await write(ensemble.members[0], '/data', 'kept');
   for (const member of ensemble.members) expect(await read(member, '/data')).toBe('kept');
