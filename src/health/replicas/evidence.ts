@@ -88,8 +88,10 @@ function compareChecks(own: Replica, other: Replica, all: readonly Replica[]): E
 function compareSizes(own: Replica, other: Replica, all: readonly Replica[]): Evidence | undefined {
   const [size, otherSize] = [own.sample.size, other.sample.size];
   if (size === undefined || otherSize === undefined || !areAtSameZxid(own, other, all)) return undefined;
-  if (size.bytes === otherSize.bytes) return { result: 'same' };
-  if (!(size.hasMismatch || otherSize.hasMismatch) || haveSameDigestSince(own, other, '0')) return undefined;
+  const hasMismatch = size.hasMismatch || otherSize.hasMismatch;
+  // A wrong value can have the right size, and its member must not help to outvote a healthy one.
+  if (size.bytes === otherSize.bytes) return hasMismatch ? undefined : { result: 'same' };
+  if (!hasMismatch || haveSameDigestSince(own, other, '0')) return undefined;
   const detail = `${size.bytes} bytes against ${otherSize.bytes} at zxid ${own.sample.zxid}`;
   return { result: 'different', detail };
 }

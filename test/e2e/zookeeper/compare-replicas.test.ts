@@ -32,7 +32,6 @@ import {
   fetchMemberFindingCodes,
   getTestZooKeeperVersion,
   restartMemberAndWait,
-  STATIC_MEMBERSHIP,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -197,7 +196,7 @@ describe('the comparison of the replicas', () => {
   );
 
   it.runIf(hasDigests)('finds other values at the next write if there is no digest yet', async () => {
-    const [odd, second] = (await startWithOddMember(10, createZnode('wrong'), STATIC_MEMBERSHIP)).members;
+    const [odd, second] = (await startWithOddMember(10, createZnode('wrong'))).members;
     let count = 0;
     const writeAndFetchStatus = async () => {
       await write(second, `/written${count++}`, '');

@@ -44,6 +44,11 @@ describe('compareReplicas', () => {
     ['equal counts', [count(9), count(9), count(9)], 'same same same'],
     ['a follower that lacks a znode', [count(9), count(8), count(9)], 'same odd same'],
     ['a leader that lacks znodes', [count(5), count(9), count(9)], 'odd same same'],
+    [
+      'a wrong value of the right size, beside a leader of another size',
+      [size(133), size(271, true), size(271)],
+      'different different same',
+    ],
     ['three different counts', [count(7), count(8), count(9)], 'different different different'],
     ['a difference while a member is down', [count(9), count(8)], 'different different'],
     [
