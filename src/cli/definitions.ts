@@ -524,7 +524,7 @@ export const commandDefinitions = {
       .option('--plan <plan>', 'the output of the plan step')
       .option('--source <source>', 'the quarantine that --undo restores, as POD/NAME'),
 
-  logLevel: () =>
+  'log-level': () =>
     createMemberCommand('log-level', {
       summary: 'change a log level for a while, without a restart',
       example: 'zk-entrypoint log-level DEBUG --logger org.apache.zookeeper.server.quorum --for 2m',

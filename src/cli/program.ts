@@ -186,7 +186,7 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions['restore-step'](), async (step, flags) =>
       (await import('./commands/restore-step.ts')).restoreStep(step, flags),
     ),
-    withAction(commandDefinitions.logLevel(), async (level, flags) =>
+    withAction(commandDefinitions['log-level'](), async (level, flags) =>
       (await import('./commands/log-level.ts')).logLevel(level, flags),
     ),
     withAction(commandDefinitions.consent(), async (token, flags) =>

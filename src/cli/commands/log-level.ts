@@ -7,7 +7,7 @@ import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { printLines } from '../output.ts';
 
 /** Runs `zk-entrypoint log-level`, which returns once the level is in effect. */
-export async function logLevel(level: string, flags: FlagsOf<'logLevel'>): Promise<number> {
+export async function logLevel(level: string, flags: FlagsOf<'log-level'>): Promise<number> {
   const { logger, for: durationMs, ...configFlags } = flags;
   const { resolution } = await loadLocalConfig(configFlags, DROP_PRIVILEGES);
   const { settings } = requireValidConfig(resolution, 'parsed');

@@ -32,7 +32,7 @@ const PASSING_STUBS = {
   'scripts/cluster': 'shift 2; [ "$1" != exec ] || { shift; exec "$@"; }',
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
-  'test/e2e/cluster/production.test.ts': '',
+  'test/e2e/cluster/dry-run.test.ts': '',
   'test/e2e/cluster/nightly/upgrade.test.ts': 'ZK_ENTRYPOINT_TEST_PREVIOUS',
   'test/e2e/zookeeper/nightly/web-page.test.ts': '',
   'test/e2e/zookeeper/restore.test.ts': '',
@@ -112,17 +112,19 @@ describe('scripts/test', () => {
   });
 
   it.each([
-    ['scripts/test --cluster', ['production', 'upgrade']],
+    ['scripts/test --cluster', ['dry-run', 'upgrade']],
     ['scripts/test --cluster upgrade', ['upgrade']],
-    ['.ci/run', ['production']],
+    ['.ci/run', ['dry-run']],
   ])('%s runs the cluster tests %j', async (command, names) => {
     const vitest = `${stubVitest('passed')}; echo "$*"`;
     const run = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest }, { CI: 'true' });
-    expect([run.passed, run.output.match(/\w+(?=\.test\.ts)/g)?.toSorted()]).toEqual([true, names]);
+    expect([run.passed, run.output.match(/(?<=cluster\/(nightly\/)?)[\w-]+(?=\.test)/g)?.toSorted()]).toEqual(
+      [true, names],
+    );
   });
 
   it('--cluster builds no image of the previous release for tests that do not use it', async () => {
-    const run = await runInCheckout('scripts/test --cluster production', {
+    const run = await runInCheckout('scripts/test --cluster dry-run', {
       'scripts/earlier-image': 'exit 65',
     });
     expect(run.passed).toBe(true);

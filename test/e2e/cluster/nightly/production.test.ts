@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { readTlsSecret } from '../../support/cluster/cert-manager.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { shakeHands } from '../../support/cluster/handshake.ts';
-import { followInstallationGuide } from '../../support/cluster/production.ts';
+import { readTlsSecret } from '../../../support/cluster/cert-manager.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { shakeHands } from '../../../support/cluster/handshake.ts';
+import { followInstallationGuide } from '../../../support/cluster/production.ts';
 
 it('the installation guide leads to an ensemble that admits only its applications, and only as clients', async () => {
   const namespace = await useNamespace('production');
