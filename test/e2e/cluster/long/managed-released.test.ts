@@ -26,11 +26,14 @@ it.each(['ca9f6d28'])(
     const writer = await useWriter(release);
 
     await namespace.shell('mv chart released; mv current chart');
-    await release.upgrade();
+    // The chart needs the new image, and fails before it changes anything.
+    const oldUids = await release.uids();
+    expect(await release.tryUpgrade()).toMatchObject({ isDone: false });
+    expect(await release.uids()).toEqual(oldUids);
+    await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
     const uids = await release.uids();
     await release.upgrade('--set=service.perMember.internal=true');
     expect(await release.uids()).toEqual(uids);
-    await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
     await release.expectComplete();
     await release.rollBack(1);
     await release.expectComplete();
