@@ -153,7 +153,7 @@ describe.runIf(hasExtension).each(SETUPS)('%s clients of a %s', (transport, role
         countPingsDuringWait(),
         expect.poll(readWarnings).toMatch(disconnect),
       ]);
-      // Its own pings are stuck behind the read, and kazoo would leave after two thirds of its session timeout.
+      // Its pings overtake the read. Without a reply, kazoo would leave after two thirds of its session timeout.
       expect(pings).toBeGreaterThan(0);
     });
     for (const stalled of crowd) stalled.close();

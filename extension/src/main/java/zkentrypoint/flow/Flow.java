@@ -72,8 +72,16 @@ public final class Flow {
         } finally {
             input.returnBuffer();
         }
+        if (isHoldingRequests && notes.mayPassPing) passPing();
         // The requests of a slow reader are small beside their replies, and its pings among them show that it is alive.
         wantsBytes = !isHoldingRequests || input.size() < READ_AHEAD_BYTES + ledger.getUnsentBytes() / 32;
+    }
+
+    /** A client that hears nothing would leave, so its pings overtake the requests that wait. They cost nothing. */
+    private void passPing() throws IOException {
+        notes.mayPassPing = false;
+        ByteBuffer ping = ledger.getUnsentBytes() > 0 || transport.isThrottled() ? null : input.removePing();
+        if (ping != null) transport.submit(ping);
     }
 
     /** Returns true if it has stopped at a request that must wait, and false if it needs more bytes. */

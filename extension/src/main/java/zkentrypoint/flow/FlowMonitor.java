@@ -1,6 +1,5 @@
 package zkentrypoint.flow;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
@@ -30,7 +28,6 @@ import zkentrypoint.heap.Heap;
 public final class FlowMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
     private static final int STEP_MS = 250;
-    private static final int PING_XID = -2;
     /** How long a client with a very long session timeout, or none, may keep memory for which others wait. */
     private static final int MAX_STALL_MS = 30_000;
     /** A client is named once it has been slowed down for this long, and then at most once in each period. */
@@ -53,21 +50,17 @@ public final class FlowMonitor {
         THREAD.scheduleWithFixedDelay(() -> runLogged(FlowMonitor::step), STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** The connection's threads set the two flags, and `top` reads the total. The rest belongs to the monitor. */
+    /** The connection's threads share the three flags, and `top` reads the total. The rest belongs to the monitor. */
     static final class Notes {
         volatile boolean hasSent;
         volatile boolean hasReceived;
+        volatile boolean mayPassPing;
         private volatile long slowedMs;
         private int recentlySlowedMs;
         private int periodMs;
-        private long silentMs;
         private long notReadingMs;
         private long notSendingMs;
         private int closedMs;
-    }
-
-    private interface Task {
-        void run() throws IOException;
     }
 
     private FlowMonitor() {}
@@ -89,10 +82,10 @@ public final class FlowMonitor {
         return result;
     }
 
-    private static void runLogged(Task task) {
+    private static void runLogged(Runnable task) {
         try {
             task.run();
-        } catch (IOException | RuntimeException error) {
+        } catch (RuntimeException error) {
             LOG.warn("Cannot check the connection of a client", error);
         }
     }
@@ -108,7 +101,7 @@ public final class FlowMonitor {
         checkOverflow();
     }
 
-    private static void check(Flow flow) throws IOException {
+    private static void check(Flow flow) {
         Notes notes = flow.notes;
         if (flow.isClosed()) {
             notes.closedMs += STEP_MS;
@@ -121,13 +114,12 @@ public final class FlowMonitor {
         boolean hasReceived = notes.hasReceived;
         if (hasSent) notes.hasSent = false;
         if (hasReceived) notes.hasReceived = false;
-        notes.silentMs = hasSent ? 0 : notes.silentMs + STEP_MS;
         notes.notReadingMs = hasSent || flow.ledger.getUnsentBytes() == 0 ? 0 : notes.notReadingMs + STEP_MS;
         notes.notSendingMs = hasReceived || !flow.awaitsRestOfUpload() ? 0 : notes.notSendingMs + STEP_MS;
         if (flow.isHoldingRequests()) {
             // While nothing is read from the client, it counts as alive unless it has stopped reading too.
             if (hasReceived || (!flow.wantsBytes() && notes.notReadingMs == 0)) touch(flow.transport);
-            answerStuckPing(flow);
+            notes.mayPassPing = true;
             flow.transport.resume();
         }
         checkDelay(flow);
@@ -142,18 +134,6 @@ public final class FlowMonitor {
         // A throttled connection may have named a session that is not its own.
         if (server == null || !server.isRunning() || sessionId == 0 || transport.isThrottled()) return;
         server.getSessionTracker().touchSession(sessionId, transport.getSessionTimeoutMs());
-    }
-
-    /**
-     * A client that waits only for other clients would hear nothing and leave, because its pings are stuck behind its
-     * request. It gets the reply to a ping instead. kazoo pings after a third of its timeout, and leaves at its next ping.
-     */
-    private static void answerStuckPing(Flow flow) throws IOException {
-        Ledger ledger = flow.ledger;
-        if (flow.notes.silentMs < flow.transport.getSessionTimeoutMs() / 6) return;
-        if (!ledger.isSlowed() || ledger.hasRequests() || ledger.getUnsentBytes() > 0) return;
-        flow.notes.silentMs = 0;
-        flow.transport.getConnection().sendResponse(new ReplyHeader(PING_XID, 0, 0), null, "response");
     }
 
     private static void checkDelay(Flow flow) {

@@ -2,6 +2,8 @@ package zkentrypoint.flow;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import zkentrypoint.support.Nullable;
 
 /**
  * The bytes that have been read from a client, and not yet taken as requests. Each request follows its length.
@@ -64,6 +66,23 @@ final class Input {
 
     boolean hasWholeRequest(int length) {
         return bytes.remaining() - LENGTH_BYTES >= length;
+    }
+
+    /** Takes out the first ping that has arrived, if any. Call this between requests, and after {@link #returnBuffer}. */
+    @Nullable
+    ByteBuffer removePing() {
+        int pingBytes = LENGTH_BYTES + MIN_REQUEST_BYTES;
+        int first = bytes.position();
+        for (int start = first; start + pingBytes <= bytes.limit(); start += LENGTH_BYTES + bytes.getInt(start)) {
+            int length = bytes.getInt(start);
+            if (length < MIN_REQUEST_BYTES || length > bytes.limit()) break;
+            if (length > MIN_REQUEST_BYTES || bytes.getInt(start + MIN_REQUEST_BYTES) != OpCode.ping) continue;
+            ByteBuffer ping = ByteBuffer.allocate(length).put(0, bytes, start + LENGTH_BYTES, length);
+            System.arraycopy(bytes.array(), first, bytes.array(), first + pingBytes, start - first);
+            bytes.position(first + pingBytes);
+            return ping;
+        }
+        return null;
     }
 
     /** Returns a buffer for the next request, which {@link #fill} completes. */

@@ -1,0 +1,109 @@
+package zkentrypoint.flow;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.server.ExtendedNettyFactory;
+import org.apache.zookeeper.server.ExtendedNioFactory;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import zkentrypoint.heap.Heap;
+
+/** Clients of a real server in this JVM, whose heap has 256 MiB. TLS connections use the Netty classes too. */
+@ParameterizedClass
+@ValueSource(strings = {"NIO", "Netty"})
+class FlowTest {
+    private static final int MIB = 1 << 20;
+    private static final int PING_XID = -2;
+
+    @Parameter
+    String transport;
+
+    private final List<RawClient> clients = new ArrayList<>();
+    /** The log is flushed only while this has its permit. */
+    private final Semaphore volume = new Semaphore(1);
+
+    private ZooKeeperServer server;
+    private ServerCnxnFactory factory;
+
+    @BeforeEach
+    void start(@TempDir File directory) throws Exception {
+        server = new ZooKeeperServer(directory, directory, 3_000);
+        server.setZKDatabase(new ZKDatabase(server.getTxnLogFactory()) {
+            @Override
+            public void commit() throws IOException {
+                volume.acquireUninterruptibly();
+                volume.release();
+                super.commit();
+            }
+        });
+        factory = transport.equals("NIO") ? new ExtendedNioFactory() : new ExtendedNettyFactory();
+        factory.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        factory.startup(server);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        volume.release();
+        for (RawClient client : clients) client.socket.close();
+        factory.shutdown();
+        Heap.OF_JVM.trackData(() -> 0);
+        waitUntil("nothing has leaked", () -> Flow.REPLIES.getTotalBytes() + Flow.WRITES.getTotalBytes() == 0);
+    }
+
+    private RawClient connect(int timeoutMs) throws IOException {
+        clients.add(new RawClient(factory.getLocalAddress(), timeoutMs));
+        return clients.getLast();
+    }
+
+    private void create(String path, int bytes) throws KeeperException {
+        server.getZKDatabase().getDataTree().createNode(path, new byte[bytes], Ids.OPEN_ACL_UNSAFE, 0, -1, 1, 1);
+    }
+
+    private static void waitUntil(String description, BooleanSupplier condition) throws InterruptedException {
+        for (int step = 0; step < 1_500 && !condition.getAsBoolean(); step++) Thread.sleep(10);
+        assertTrue(condition.getAsBoolean(), description);
+    }
+
+    @Test
+    void aWaitingClientGetsOneReplyForEachRequestAndPing() throws Exception {
+        create("/data", 100_000);
+        RawClient client = connect(6_000);
+        Budget.Account others = Flow.REPLIES.new Account(() -> {});
+        others.adjust(220 * MIB);
+        try {
+            client.send(1, OpCode.getData, new GetDataRequest("/data", false));
+            client.send(2, OpCode.exists, new GetDataRequest("/data", false));
+            waitUntil(
+                    "it has waited for a third of its timeout",
+                    () -> FlowMonitor.listSlowedMs().values().stream().anyMatch(ms -> ms >= 2_000));
+            client.send(PING_XID, OpCode.ping, null);
+            client.send(3, OpCode.exists, new GetDataRequest("/data", false));
+            assertEquals(PING_XID, client.read().getXid());
+        } finally {
+            others.close(0);
+        }
+        client.send(4, OpCode.exists, new GetDataRequest("/data", false));
+        for (int xid = 1; xid <= 4; xid++) assertEquals(xid, client.read().getXid());
+    }
+}
