@@ -1,10 +1,13 @@
 package zkentrypoint.flow;
 
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.LongSupplier;
 import javax.annotation.concurrent.GuardedBy;
+import zkentrypoint.heap.ArraySize;
 
 /**
  * Divides one share of the heap among the connections. A connection may hold a multiple of what is still free, so one
@@ -23,8 +26,10 @@ final class Budget {
     /** The connections that hold next to nothing, and still find no room. */
     @GuardedBy("this")
     private final Queue<Account> waiting = new PriorityQueue<>(Comparator.comparingLong(account -> account.turn));
-    /** What all accounts hold beyond their allowances. */
+    /** What all accounts hold beyond their allowances, with each shared array once. */
     private volatile long totalBytes;
+
+    private final SharedArrays allArrays = new SharedArrays();
     /**
      * A request's turn is this clock plus its cost, so a small one overtakes large ones. Each grant advances the clock,
      * so that none starves. Serving the longest queue so far advances it by half of one request's cost.
@@ -41,6 +46,10 @@ final class Budget {
 
     long getTotalBytes() {
         return totalBytes;
+    }
+
+    long getSharedBytes() {
+        return allArrays.bytes;
     }
 
     long getFreeBytes() {
@@ -78,11 +87,26 @@ final class Budget {
         CLOSED
     }
 
+    /** Counts the references to arrays, which are compared by identity. */
+    private static final class SharedArrays {
+        final Map<byte[], Integer> references = new HashMap<>();
+        volatile long bytes;
+
+        /** Adds or removes references, and returns by how much that changes the size. */
+        long count(byte[] array, int added) {
+            Integer count = references.merge(array, added, (old, more) -> old + more == 0 ? null : old + more);
+            long addedBytes = count == null || count == added ? Integer.signum(added) * ArraySize.of(array.length) : 0;
+            bytes += addedBytes;
+            return addedBytes;
+        }
+    }
+
     /** What one connection holds. */
     final class Account {
         /** Makes the connection ask again, in another thread. */
         private final Runnable resume;
 
+        private final SharedArrays arrays = new SharedArrays();
         private volatile State state = State.RUNNING;
         private volatile long bytes;
         private long wantedBytes;
@@ -103,10 +127,10 @@ final class Budget {
 
         @GuardedBy("Budget.this")
         private void ask(long cost) {
-            if (bytes + cost <= ALLOWANCE_BYTES || (waiting.isEmpty() && hasRoom(bytes, cost))) {
+            if (getBytes() + cost <= ALLOWANCE_BYTES || (waiting.isEmpty() && hasRoom(getBytes(), cost))) {
                 change(cost);
                 state = State.RUNNING;
-            } else if (bytes > ALLOWANCE_BYTES) {
+            } else if (getBytes() > ALLOWANCE_BYTES) {
                 state = State.OVER_THRESHOLD;
             } else {
                 state = State.QUEUED;
@@ -129,6 +153,14 @@ final class Budget {
             }
         }
 
+        /** Adds or removes references to an array that other connections may hold too. It wakes nobody. */
+        void share(byte[] array, int references) {
+            synchronized (Budget.this) {
+                arrays.count(array, references);
+                totalBytes += allArrays.count(array, references);
+            }
+        }
+
         private void change(long addedBytes) {
             totalBytes += Math.max(0, bytes + addedBytes - ALLOWANCE_BYTES) - Math.max(0, bytes - ALLOWANCE_BYTES);
             bytes += addedBytes;
@@ -145,7 +177,11 @@ final class Budget {
         }
 
         long getBytes() {
-            return bytes;
+            return bytes + arrays.bytes;
+        }
+
+        long getSharedBytes() {
+            return arrays.bytes;
         }
 
         boolean isSlowed() {

@@ -149,7 +149,7 @@ public final class Flow {
 
     /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
     public void recordQueued(int xid, int length, @Nullable byte[] body) {
-        ledger.recordQueued(xid, length, length > Ledger.OVERHEAD_BYTES ? body : null);
+        ledger.recordQueued(xid, length, body != null && body.length > Ledger.OVERHEAD_BYTES ? body : null);
         if (ledger.getUnsentBytes() > Budget.ALLOWANCE_BYTES) FlowMonitor.checkOverflow();
     }
 

@@ -189,11 +189,11 @@ public final class FlowMonitor {
 
     private static void endOverflow() {
         List<Flow> holders = listLargestHolders(Ledger::getUnsentBytes);
-        long unsentBytes =
-                holders.stream().mapToLong(flow -> flow.ledger.getUnsentBytes()).sum();
+        long unsharedBytes =
+                holders.stream().mapToLong(flow -> flow.ledger.unsharedBytes).sum();
         for (Flow flow : holders) {
-            if (unsentBytes <= Heap.OF_JVM.replies.getOverflowBytes()) return;
-            unsentBytes -= flow.ledger.getUnsentBytes();
+            if (unsharedBytes + Flow.REPLIES.getSharedBytes() <= Heap.OF_JVM.replies.getOverflowBytes()) return;
+            unsharedBytes -= flow.ledger.unsharedBytes;
             disconnect(flow, "unsent watch events and replies fill the heap, and it has the most");
         }
     }

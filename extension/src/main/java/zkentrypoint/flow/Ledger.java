@@ -1,9 +1,7 @@
 package zkentrypoint.flow;
 
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Queue;
 import javax.annotation.concurrent.GuardedBy;
 import zkentrypoint.heap.ArraySize;
@@ -38,11 +36,8 @@ final class Ledger {
 
     @GuardedBy("this")
     private final Queue<Reply> unsent = new ArrayDeque<>();
-    /** The last unsent reply that has each of these arrays as its body. That reply carries the charge for the array. */
-    @GuardedBy("this")
-    private final Map<byte[], Reply> lastWithBody = new HashMap<>();
-
-    private volatile long unsentBytes;
+    /** What they take apart from their shared bodies. */
+    volatile long unsharedBytes;
 
     @GuardedBy("this")
     private int reads;
@@ -111,15 +106,10 @@ final class Ledger {
         if (isClosed) return;
         Reply reply = new Reply(length, body);
         unsent.add(reply);
-        long addedBytes = reply.cost;
-        Reply earlier = body == null ? null : lastWithBody.put(body, reply);
-        if (earlier != null) {
-            addedBytes -= earlier.cost - OVERHEAD_BYTES;
-            earlier.cost = OVERHEAD_BYTES;
-        }
-        unsentBytes += addedBytes;
+        if (body != null) replies.share(body, 1);
+        unsharedBytes += reply.cost;
         Request request = xid == Flow.EVENT_XID ? null : removeRequest(xid);
-        replies.adjust(addedBytes - (request == null ? 0 : request.replyBytes));
+        replies.adjust(reply.cost - (request == null ? 0 : request.replyBytes));
         if (request == null) return;
         writes.adjust(-request.writeBytes);
         if (request.isRead()) reads--;
@@ -140,17 +130,17 @@ final class Ledger {
     }
 
     /** A reply stays on the heap until its last byte has been sent. */
-    synchronized void recordSent(int length) {
-        int rest = length;
+    synchronized void recordSent(long length) {
+        long rest = length;
         long releasedBytes = 0;
         while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
             Reply reply = unsent.remove();
             rest -= reply.remaining;
             releasedBytes += reply.cost;
-            if (reply.body != null) lastWithBody.remove(reply.body, reply);
+            if (reply.body != null) replies.share(reply.body, -1);
         }
         if (!unsent.isEmpty()) unsent.element().remaining -= rest;
-        unsentBytes -= releasedBytes;
+        unsharedBytes -= releasedBytes;
         replies.adjust(-releasedBytes);
     }
 
@@ -158,9 +148,7 @@ final class Ledger {
     synchronized void close() {
         if (isClosed) return;
         isClosed = true;
-        unsent.clear();
-        lastWithBody.clear();
-        unsentBytes = 0;
+        recordSent(Long.MAX_VALUE);
         upload.close(0);
         replies.close(0);
         writes.close(
@@ -184,20 +172,10 @@ final class Ledger {
 
     /** Returns the heap that the replies and events take which wait for the client. */
     long getUnsentBytes() {
-        return unsentBytes;
+        return unsharedBytes + replies.getSharedBytes();
     }
 
-    private static final class Request {
-        final int xid;
-        final long replyBytes;
-        final long writeBytes;
-
-        Request(int xid, long replyBytes, long writeBytes) {
-            this.xid = xid;
-            this.replyBytes = replyBytes;
-            this.writeBytes = writeBytes;
-        }
-
+    private record Request(int xid, long replyBytes, long writeBytes) {
         boolean isRead() {
             return writeBytes == 0;
         }
@@ -205,12 +183,12 @@ final class Ledger {
 
     private static final class Reply {
         final @Nullable byte[] body;
-        long cost;
-        int remaining;
+        final long cost;
+        long remaining;
 
         Reply(int length, @Nullable byte[] body) {
             this.body = body;
-            cost = OVERHEAD_BYTES + ArraySize.of(length);
+            cost = OVERHEAD_BYTES + (body == null ? ArraySize.of(length) : 0);
             remaining = length;
         }
     }

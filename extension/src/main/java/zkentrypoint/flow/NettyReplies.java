@@ -1,6 +1,7 @@
 package zkentrypoint.flow;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -41,8 +42,11 @@ public final class NettyReplies extends ChannelDuplexHandler {
         int length = bytes.readableBytes();
         replies.add(new Reply(bytes, promise));
         queuedBytes += length;
-        flow.recordQueued(
-                length < 2 * Integer.BYTES ? 0 : bytes.getInt(bytes.readerIndex() + Integer.BYTES), length, null);
+        // ZooKeeper wraps the length, the header and the body, which may be from its cache
+        // (NettyServerCnxn.sendBuffer).
+        ByteBuf body = bytes instanceof CompositeByteBuf parts ? parts.component(parts.numComponents() - 1) : bytes;
+        int xid = length < 2 * Integer.BYTES ? 0 : bytes.getInt(bytes.readerIndex() + Integer.BYTES);
+        flow.recordQueued(xid, length, body.hasArray() ? body.array() : null);
         if (!context.channel().isActive()) discard();
     }
 
@@ -136,13 +140,5 @@ public final class NettyReplies extends ChannelDuplexHandler {
         }
     }
 
-    private static final class Reply {
-        final ByteBuf bytes;
-        final ChannelPromise promise;
-
-        Reply(ByteBuf bytes, ChannelPromise promise) {
-            this.bytes = bytes;
-            this.promise = promise;
-        }
-    }
+    private record Reply(ByteBuf bytes, ChannelPromise promise) {}
 }

@@ -28,8 +28,6 @@ public final class Heap {
     /** The transactions that wait for this member's log. */
     public final Share logBacklog = new Share(1.0 / 8);
 
-    public final Share responseCaches = new Share(1.0 / 16);
-
     /** The rest is for the garbage collector, and for what the estimates miss. */
     private final long usableBytes;
     /** This much of that rest is always divided, so that a member with a full heap keeps serving. */

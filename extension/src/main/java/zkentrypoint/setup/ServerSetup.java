@@ -5,7 +5,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import zkentrypoint.database.BoundedDatabase;
 import zkentrypoint.database.DataSize;
 import zkentrypoint.database.DatabaseSettings;
-import zkentrypoint.flow.BoundedResponseCache;
+import zkentrypoint.flow.WeakResponseCache;
 import zkentrypoint.heap.Heap;
 import zkentrypoint.support.Nullable;
 import zkentrypoint.support.ZooKeeperInternals;
@@ -30,10 +30,10 @@ public final class ServerSetup {
         if (server == null) return;
         ResponseCache data = server.getReadResponseCache();
         ResponseCache children = server.getGetChildrenResponseCache();
-        if (data == null || children == null || data instanceof BoundedResponseCache) return;
-        BoundedResponseCache boundedData = new BoundedResponseCache(data.getCacheSize(), "getData");
-        BoundedResponseCache boundedChildren = new BoundedResponseCache(children.getCacheSize(), "getChildren");
-        Heap.OF_JVM.responseCaches.track(() -> boundedData.getBytes() + boundedChildren.getBytes());
-        ZooKeeperInternals.setResponseCaches(server, boundedData, boundedChildren);
+        if (data == null || children == null || data instanceof WeakResponseCache) return;
+        ZooKeeperInternals.setResponseCaches(
+                server,
+                new WeakResponseCache(data.getCacheSize(), "getData"),
+                new WeakResponseCache(children.getCacheSize(), "getChildren"));
     }
 }

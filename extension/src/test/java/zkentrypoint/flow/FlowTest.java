@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import zkentrypoint.heap.Heap;
 
@@ -105,5 +106,27 @@ class FlowTest {
         }
         client.send(4, OpCode.exists, new GetDataRequest("/data", false));
         for (int xid = 1; xid <= 4; xid++) assertEquals(xid, client.read().getXid());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 208})
+    void aValueThatManyClientsReadCountsOnce(int dataMib) throws Exception {
+        Heap.OF_JVM.trackData(() -> dataMib * MIB);
+        create("/0", 1_000_000);
+        create("/1", 1_000_000);
+        while (clients.size() < 20) {
+            RawClient client = connect(60_000);
+            // This is more than the socket buffers hold.
+            for (int xid = 1; xid <= 8; xid++)
+                client.send(xid, OpCode.getData, new GetDataRequest("/" + xid % 2, false));
+        }
+        waitUntil(
+                "all replies wait, and take the heap of two",
+                () -> server.serverStats().getPacketsReceived() == 20 * 9
+                        && server.getInflight() + server.getInProcess() == 0
+                        && Flow.REPLIES.getTotalBytes() / MIB == 2);
+        for (RawClient client : clients) {
+            for (int xid = 1; xid <= 8; xid++) assertEquals(xid, client.read().getXid());
+        }
     }
 }

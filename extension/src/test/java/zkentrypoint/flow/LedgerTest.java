@@ -108,6 +108,19 @@ class LedgerTest {
     }
 
     @Test
+    void aBodyCountsUntilTheLastConnectionHasReleasedIt() {
+        byte[] body = new byte[1_000_000];
+        Ledger first = open(() -> {}), second = open(() -> {});
+        for (Ledger ledger : List.of(first, second, first)) ledger.recordQueued(1, body.length, body);
+        assertEquals(MIB, replies.getTotalBytes());
+        first.close();
+        assertEquals(MIB, replies.getTotalBytes());
+        assertTrue(second.getUnsentBytes() > MIB, "a stalled reader can be found");
+        second.recordSent(body.length);
+        assertEquals(0, replies.getTotalBytes());
+    }
+
+    @Test
     void aClosedConnectionKeepsOnlyTheWritesInProgressUntilTheyAreReleased() {
         Ledger ledger = open(() -> {});
         ledger.recordQueued(1, MIB, null);
