@@ -99,8 +99,11 @@ public final class Flow {
                 abort();
                 return false;
             }
-            if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(next.limit())) return true;
-            if (nextCost == null) nextCost = RequestCost.of(next, transport);
+            if (nextCost == null) {
+                long growthBytes = RequestCost.isMultiRead(next) ? ledger.getMaxGrowthBytes(next.limit()) : 0;
+                if (ledger.waitsForWrites(growthBytes)) return true;
+                nextCost = RequestCost.of(next, transport, growthBytes);
+            }
             if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
             submit(next, nextCost);
         }
@@ -133,7 +136,7 @@ public final class Flow {
             if (RequestCost.isRead(next)) {
                 next = null;
             } else {
-                submit(next, RequestCost.of(next, transport));
+                submit(next, RequestCost.of(next, transport, 0));
             }
         }
     }

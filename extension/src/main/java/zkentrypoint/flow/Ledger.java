@@ -81,13 +81,16 @@ final class Ledger {
         return true;
     }
 
-    /**
-     * A multi-read can name one znode many times. Returns true, and resumes the connection later, if the writes in
-     * progress could add more to its reply than any read may grow.
-     */
-    synchronized boolean waitsForWrites(int multiReadLength) {
-        long growthBytes = multiReadLength / MIN_OPERATION_BYTES * (writes.getBytes() / RequestCost.WRITE_COPIES);
-        boolean mustWait = inProgress.size() > reads && growthBytes > GROWN_ZNODE_BYTES;
+    /** Returns the most that the writes in progress can add to the reply of a multi-read, which may name one znode often. */
+    long getMaxGrowthBytes(int multiReadLength) {
+        return multiReadLength / MIN_OPERATION_BYTES * (writes.getBytes() / RequestCost.WRITE_COPIES);
+    }
+
+    /** Returns true, and resumes the connection later, if there is no room for a reply that grows by so much. */
+    synchronized boolean waitsForWrites(long growthBytes) {
+        boolean mustWait = growthBytes > 0
+                && inProgress.size() > reads
+                && RequestCost.REPLY_COPIES * growthBytes > replyBudget.getFreeBytes();
         resumesOnReply |= mustWait;
         return mustWait;
     }

@@ -27,7 +27,7 @@ final class RequestCost {
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
     static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
-    private static final int REPLY_COPIES = 3;
+    static final int REPLY_COPIES = 3;
 
     private static final int TYPE_OFFSET = Integer.BYTES;
     private static final int BODY_OFFSET = 2 * Integer.BYTES;
@@ -44,10 +44,10 @@ final class RequestCost {
         this.refusal = refusal;
     }
 
-    /** The request fills its buffer, whose position does not matter. */
-    static RequestCost of(ByteBuffer request, Transport transport) {
+    /** The request fills its buffer, whose position does not matter. A read reserves {@code growthBytes} in addition. */
+    static RequestCost of(ByteBuffer request, Transport transport, long growthBytes) {
         try {
-            return isRead(request) ? ofRead(request, transport) : ofWrite(request, transport);
+            return isRead(request) ? ofRead(request, transport, growthBytes) : ofWrite(request, transport);
         } catch (IOException | RuntimeException malformed) {
             // ZooKeeper answers it with an error.
             return ofWrite(request.limit(), null);
@@ -80,16 +80,16 @@ final class RequestCost {
     }
 
     static boolean isMultiRead(ByteBuffer request) {
-        return request.limit() >= BODY_OFFSET && request.getInt(TYPE_OFFSET) == OpCode.multiRead;
+        return request.getInt(TYPE_OFFSET) == OpCode.multiRead;
     }
 
-    private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
+    private static RequestCost ofRead(ByteBuffer request, Transport transport, long growthBytes) throws IOException {
         // A member whose heap is full still serves every znode that it has accepted.
         long maxLength = Math.max(BinaryInputArchive.maxBuffer, Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1));
         long length = estimateReply(request, transport, maxLength);
         if (length > maxLength)
             return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
-        return new RequestCost(request.limit() + REPLY_COPIES * ArraySize.of(length), 0, null);
+        return new RequestCost(request.limit() + growthBytes + REPLY_COPIES * ArraySize.of(length), 0, null);
     }
 
     private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {

@@ -11,10 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.server.ExtendedNettyFactory;
 import org.apache.zookeeper.server.ExtendedNioFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -128,5 +132,22 @@ class FlowTest {
         for (RawClient client : clients) {
             for (int xid = 1; xid <= 8; xid++) assertEquals(xid, client.read().getXid());
         }
+    }
+
+    @Test
+    void writesBetweenMultiReadsShareAFlush() throws Exception {
+        create("/written", 0);
+        var reads = new MultiOperationRecord(IntStream.range(0, 100)
+                .mapToObj(index -> Op.getData("/tiny/" + index))
+                .toList());
+        RawClient client = connect(60_000);
+        volume.acquire();
+        for (int xid = 1; xid <= 50; xid += 2) {
+            client.send(xid, OpCode.setData, new SetDataRequest("/written", new byte[2_000], -1));
+            client.send(xid + 1, OpCode.multiRead, reads);
+        }
+        waitUntil("all are in progress", () -> server.getInProcess() == 50);
+        volume.release();
+        for (int xid = 1; xid <= 50; xid++) assertEquals(0, client.read().getErr());
     }
 }
