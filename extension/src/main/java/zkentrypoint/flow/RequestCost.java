@@ -84,8 +84,11 @@ final class RequestCost {
     }
 
     private static RequestCost ofRead(ByteBuffer request, Transport transport, long growthBytes) throws IOException {
+        // A client can split a multi-read, but not a listing, which is refused only if two copies cannot fit.
+        long maxLength =
+                isMultiRead(request) ? Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1) : Heap.OF_JVM.getFreeBytes() / 2;
         // A member whose heap is full still serves every znode that it has accepted.
-        long maxLength = Math.max(BinaryInputArchive.maxBuffer, Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1));
+        maxLength = Math.max(BinaryInputArchive.maxBuffer, maxLength);
         long length = estimateReply(request, transport, maxLength);
         if (length > maxLength)
             return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);

@@ -50,6 +50,11 @@ public final class Heap {
         return Math.max(minRoomBytes, usableBytes - dataBytes.getAsLong());
     }
 
+    /** Returns all that the data leaves, including the part for the garbage collector. */
+    public long getFreeBytes() {
+        return 2 * minRoomBytes + Math.max(0, usableBytes - dataBytes.getAsLong());
+    }
+
     List<Share> listShares() {
         return List.copyOf(shares);
     }
@@ -79,9 +84,10 @@ public final class Heap {
             return (long) (fraction * getRoomBytes());
         }
 
-        /** Returns the size at which this share would exhaust the heap. */
+        /** Returns the size at which this share would exhaust the heap. The largest listing stays below it. */
         public long getOverflowBytes() {
-            return Math.min(getRoomBytes(), getLeftBytes() + minRoomBytes);
+            return Math.max(
+                    getFreeBytes() / 2 + minRoomBytes / 2, Math.min(getRoomBytes(), getLeftBytes() + minRoomBytes));
         }
 
         private long getLeftBytes() {

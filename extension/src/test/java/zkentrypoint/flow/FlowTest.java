@@ -17,6 +17,8 @@ import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.GetChildrenRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.server.ExtendedNettyFactory;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import zkentrypoint.heap.Heap;
 
@@ -149,5 +152,22 @@ class FlowTest {
         waitUntil("all are in progress", () -> server.getInProcess() == 50);
         volume.release();
         for (int xid = 1; xid <= 50; xid++) assertEquals(0, client.read().getErr());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, OK", "25000, BADARGUMENTS"})
+    void aNearlyFullMemberListsAQueueUnlessTwoCopiesExceedItsFreeHeap(int count, KeeperException.Code expected)
+            throws Exception {
+        Heap.OF_JVM.trackData(() -> 210 * MIB);
+        create("/queue", 0);
+        String prefix = "/queue/" + "x".repeat(1_000);
+        for (int index = 0; index < count; index++) create(prefix + index, 0);
+        RawClient client = connect(60_000);
+        client.send(1, OpCode.getChildren, new GetChildrenRequest("/queue", false));
+        client.send(2, OpCode.delete, new DeleteRequest(prefix + 0, -1));
+        // The monitor must not take the unsent reply for an overflow.
+        Thread.sleep(1_000);
+        assertEquals(expected.intValue(), client.read().getErr());
+        assertEquals(0, client.read().getErr());
     }
 }
