@@ -76,7 +76,7 @@ it.runIf(hasExtension)(
     const client = await open(ensemble.members.find((member) => member !== leader) as LocalMember);
     await client.send(request.create('/written'));
     const recover = hangVolume(leader);
-    const names = Array.from({ length: 40 }, (_, index) => String(index));
+    const names = Array.from({ length: 60 }, (_, index) => String(index));
     const data = 'x'.repeat(400_000);
     const replies = Promise.all(names.map((name) => client.send(request.create(`/written/${name}`, data))));
     await expect.poll(() => ensemble.leader().catch(() => leader)).not.toBe(leader);

@@ -76,7 +76,7 @@ public final class StepDown {
         return true;
     }
 
-    /** No write commits while the log is full, so a leader whose log hangs gives way if the others can do without it. */
+    /** No write is proposed while the log is full, so a leader whose log hangs gives way if the others can do without it. */
     public boolean checkStalledLog(long stalledMs, Leadership leader) {
         if (stalledMs <= getStallLimitMs()
                 || !leader.hasLearners()

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>A LearnerHandler that has read the answer to a ping.
  *   <li>The CommitProcessor, after it has applied a transaction.
  *   <li>The {@link DeadNodeWatch}, at each step.
+ *   <li>The ProposalPacer, when it stops holding writes.
  * </ul>
  *
  * <p>None of them holds another lock of the extension at that point, nor the monitor of the Leader. {@link

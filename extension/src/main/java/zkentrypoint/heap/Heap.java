@@ -26,7 +26,7 @@ public final class Heap {
     /** The commit log, and the syncs from the transaction log. A sync must fit into the learner's queue. */
     public final Share history = new Share(1.0 / 4);
     /** The transactions that wait for this member's log. */
-    public final Share logBacklog = new Share(1.0 / 8);
+    public final Share logBacklog = new Share(1.0 / 2);
 
     /** The rest is for the garbage collector, and for what the estimates miss. */
     private final long usableBytes;

@@ -33,7 +33,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  */
 final class ExtendedLeader extends Leader implements Member.Leadership {
     final ExtendedLeaderServer server;
-    private final ProposalPacer pacer;
+    final ProposalPacer pacer;
     private final ExtendedPeer peer;
 
     ExtendedLeader(ExtendedPeer peer, ExtendedLeaderServer server) throws IOException {
@@ -89,7 +89,6 @@ final class ExtendedLeader extends Leader implements Member.Leadership {
         if (request.getTxn() instanceof CreateSessionTxn session) {
             server.lease.recordSession(request.getOwner(), request.sessionId, session.getTimeOut());
         }
-        pacer.waitForRoom();
         Proposal proposal = super.propose(request);
         pacer.record(request.zxid, getProposalStats().getLastBufferSize());
         return proposal;

@@ -77,7 +77,7 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     @Override
     public void submitRequestNow(Request request) {
         Sender sender = Sender.ofSession(request.sessionId);
-        boolean mustWait = request.type != OpCode.ping && (request.type == OpCode.sync || lease.waiting.has(sender));
+        boolean mustWait = request.type != OpCode.ping && mayHaveToWait(request, sender);
         if (!mustWait) {
             super.submitRequestNow(request);
             return;
@@ -96,11 +96,19 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     @Override
     public void submitLearnerRequest(Request request) {
         Sender sender = Sender.ofLearner(request.getOwner());
-        if (request.type == OpCode.sync || lease.waiting.has(sender)) {
+        if (mayHaveToWait(request, sender)) {
             lease.waiting.add(sender, new LearnerRequest(request));
         } else {
             super.submitLearnerRequest(request);
         }
+    }
+
+    private boolean mayHaveToWait(Request request, Sender sender) {
+        return request.type == OpCode.sync || isHeld(request) || lease.waiting.has(sender);
+    }
+
+    private boolean isHeld(Request request) {
+        return request.isQuorum() && getLeader() instanceof ExtendedLeader leader && leader.pacer.holdsWrites();
     }
 
     @Override
@@ -124,7 +132,7 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
         response.accept("lease_lapse_ms", lease.getLapsedMs());
     }
 
-    /** A sync of this server's own client, or a later request of the same session. */
+    /** A sync or a held write of this server's own client, or a later request of the same session. */
     private final class ClientRequest implements WaitingRequests.Entry {
         private final Request request;
         private final long arrivedMs = lease.now();
@@ -136,7 +144,7 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
 
         @Override
         public boolean isReady() {
-            if (request.type != OpCode.sync) return true;
+            if (request.type != OpCode.sync) return !isHeld(request);
             return lease.wasHeldSince(arrivedMs) && getLastProcessedZxid() >= committedOnArrival;
         }
 
@@ -147,7 +155,7 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
         }
     }
 
-    /** A sync that a learner has forwarded, or a later request of the same learner. */
+    /** A sync or a held write that a learner has forwarded, or a later request of the same learner. */
     private final class LearnerRequest implements WaitingRequests.Entry {
         private final Request request;
         private final long arrivedMs = lease.now();
@@ -158,7 +166,7 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
 
         @Override
         public boolean isReady() {
-            return request.type != OpCode.sync || lease.wasHeldSince(arrivedMs);
+            return request.type == OpCode.sync ? lease.wasHeldSince(arrivedMs) : !isHeld(request);
         }
 
         @Override

@@ -21,12 +21,11 @@ import zkentrypoint.support.ZooKeeperInternals;
  * The transactions that a member has taken on, but not yet flushed to its log. A quorum commits without this member,
  * so the limits on clients do not keep these from filling the heap of a member whose volume is slower than the others.
  *
- * <p>Threads: only the one that proposes transactions, or that reads them from the leader. Any thread may read the
- * volatile fields.
+ * <p>Threads: one at a time. Any thread may read the volatile fields.
  */
 final class LogBacklog {
     /** The objects around a transaction. */
-    static final int OVERHEAD_BYTES = 256;
+    private static final int OVERHEAD_BYTES = 256;
 
     static final int POLL_INTERVAL_MS = 5;
 

@@ -1,23 +1,27 @@
 package zkentrypoint.server;
 
 import java.util.function.LongSupplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.failover.Link;
 import zkentrypoint.failover.StepDown;
 import zkentrypoint.heap.ArraySize;
+import zkentrypoint.support.Daemons;
 import zkentrypoint.support.ZooKeeperInternals;
 
 /**
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
  * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
  *
- * <p>Threads: only the PrepRequestProcessor calls it.
+ * The writes wait before ZooKeeper's processors, through which the reads and pings of the leader's clients pass too.
+ *
+ * <p>Threads: the PrepRequestProcessor records the proposals, and a thread of its own runs while writes are held. Its
+ * monitor guards the backlog.
  */
 final class ProposalPacer {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalPacer.class);
-    private static final int CHECK_INTERVAL_BYTES = 64 << 10;
     /** The leader's log queue holds the request and the packet of each transaction too. */
     private static final int LOG_COPIES = 2;
 
@@ -26,7 +30,11 @@ final class ProposalPacer {
     private final ExtendedLeader leader;
     private final ExtendedPeer peer;
     private final LogBacklog log;
-    private long uncheckedBytes;
+
+    @GuardedBy("this")
+    private double nextWriteMs;
+
+    private volatile boolean holdsWrites;
 
     ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
         this.leader = leader;
@@ -34,31 +42,39 @@ final class ProposalPacer {
         log = new LogBacklog(peer.heap.logBacklog, leader.server.database::getFlushedZxid);
     }
 
-    /**
-     * Call this before a proposal. ZooKeeper passes a transaction to the log only after proposing it, so during a wait in
-     * between, the followers could commit a write that a leader which then stops would apply, but never log.
-     */
-    void waitForRoom() {
-        waitForLog();
-        if (uncheckedBytes < CHECK_INTERVAL_BYTES) return;
-        // At this rate, a learner that reads nothing fills its share when its timeout has passed.
-        double share = (double) uncheckedBytes / (peer.heap.learnerQueue.getLimitBytes() / 2);
-        uncheckedBytes = 0;
-        for (long waitedMs = 0; waitedMs < share * checkLearners(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
-            LogBacklog.pause();
-        }
+    boolean holdsWrites() {
+        return holdsWrites;
     }
 
-    void record(long zxid, int bytes) {
+    synchronized void record(long zxid, int bytes) {
         log.add(zxid, LOG_COPIES * ArraySize.of(bytes));
-        uncheckedBytes += LogBacklog.OVERHEAD_BYTES + bytes;
+        long timeoutMs = checkLearners();
+        // At this rate, a learner that reads nothing fills its share when its timeout has passed.
+        double part = (PACKET_OVERHEAD_BYTES + bytes) / (peer.heap.learnerQueue.getLimitBytes() / 2.0);
+        nextWriteMs = timeoutMs == 0 ? 0 : Math.max(nextWriteMs, peer.nowMs()) + part * timeoutMs;
+        if (holdsWrites || (timeoutMs == 0 && !log.isFull())) return;
+        holdsWrites = true;
+        Daemons.start("ProposalPacer", this::holdWrites);
     }
 
-    private void waitForLog() {
-        for (long waitedMs = 0; log.isFull() && leader.server.isRunning(); waitedMs += LogBacklog.POLL_INTERVAL_MS) {
-            if (peer.stepDown.checkStalledLog(waitedMs, leader)) waitedMs = 0;
+    private void holdWrites() {
+        long stalledMs = 0;
+        while (keepsHolding()) {
+            stalledMs = isLogFull() ? stalledMs + LogBacklog.POLL_INTERVAL_MS : 0;
+            if (peer.stepDown.checkStalledLog(stalledMs, leader)) stalledMs = 0;
             LogBacklog.pause();
         }
+        leader.server.lease.waiting.releaseAll();
+    }
+
+    private synchronized boolean keepsHolding() {
+        boolean isPaced = checkLearners() > 0 && peer.nowMs() < nextWriteMs;
+        holdsWrites = leader.server.isRunning() && (isPaced || log.isFull());
+        return holdsWrites;
+    }
+
+    private synchronized boolean isLogFull() {
+        return log.isFull();
     }
 
     /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */

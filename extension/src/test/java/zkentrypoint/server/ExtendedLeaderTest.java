@@ -5,19 +5,15 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.DumbWatcher;
 import org.apache.zookeeper.server.Request;
-import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.ScriptedHandler;
-import org.apache.zookeeper.server.quorum.flexible.QuorumMaj;
 import org.apache.zookeeper.txn.CreateSessionTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.AfterEach;
@@ -26,10 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import zkentrypoint.database.DatabaseSettings;
 import zkentrypoint.failover.WaitingRequests.Sender;
 import zkentrypoint.heap.Heap;
-import zkentrypoint.support.Supervisor;
 
 /** Checks how the subclasses of ZooKeeper apply the lease, with five voters and a simulated clock. */
 class ExtendedLeaderTest {
@@ -44,20 +38,8 @@ class ExtendedLeaderTest {
 
     @BeforeEach
     void leadUntilTheLeaseHasLapsed(@TempDir File directory) throws Exception {
-        var settings = new ServerSettings(Optional.of(0), false, false, DatabaseSettings.read());
-        peer = new ExtendedPeer(settings, new Heap(1 << 30), new Supervisor(false, System.err, () -> {}), () -> nowMs);
-        peer.setMyid(1);
-        peer.setTickTime(2_000);
-        peer.setInitLimit(10);
-        peer.setMinSessionTimeout(-1);
-        peer.setMaxSessionTimeout(TIMEOUT_MS);
-        setVoters(1, 2, 3, 4, 5);
-        peer.setTxnFactory(new FileTxnSnapLog(directory, directory));
-        peer.setZKDatabase(null);
-        peer.initialize();
-        leader = (ExtendedLeader) peer.makeLeader(peer.getTxnFactory());
-        peer.setPeerState(QuorumPeer.ServerState.LEADING);
-        peer.setLeader(leader);
+        peer = Leaders.elect(directory, new Heap(1 << 30), () -> nowMs);
+        leader = (ExtendedLeader) peer.leader;
         server = leader.server;
         server.loadData();
         server.getFirstTimeouts().put(SESSION, TIMEOUT_MS);
@@ -72,14 +54,6 @@ class ExtendedLeaderTest {
     void shutDown() {
         leader.disconnectLearners();
         server.shutdown();
-    }
-
-    private void setVoters(int... ids) throws Exception {
-        Properties servers = new Properties();
-        for (int id : ids) servers.put("server." + id, "127.0.0.1:0:" + id);
-        QuorumMaj voters = new QuorumMaj(servers);
-        voters.setVersion(nowMs);
-        peer.setQuorumVerifier(voters, false);
     }
 
     private void confirm() throws IOException {
@@ -142,7 +116,7 @@ class ExtendedLeaderTest {
     @Test
     void formerVotersDoNotConfirmTheLease() throws Exception {
         confirm();
-        setVoters(1, 4, 5);
+        Leaders.setVoters(peer, 1, 4, 5);
         leader.commitAndActivate(0, 1);
         assertTrue(submit("learner", OpCode.sync));
     }

@@ -13,12 +13,16 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import zkentrypoint.support.ZooKeeperInternals;
 
-/** A leader's handler of a learner that has synced, without a network. Its constructor is not public. */
+/** A leader's handler of a learner, without a network, so its queue never drains. Its constructor is not public. */
 public final class ScriptedHandler extends LearnerHandler {
     private final BlockingQueue<FutureTask<?>> tasks = new LinkedBlockingQueue<>();
     private long stamp;
 
     public ScriptedHandler(Leader leader, long id) throws Exception {
+        this(leader, id, true);
+    }
+
+    public ScriptedHandler(Leader leader, long id, boolean hasSynced) throws Exception {
         super(new Socket(), new BufferedInputStream(InputStream.nullInputStream()), leader);
         ZooKeeperInternals.setInput(this, new BinaryInputArchive(null) {
             public void readRecord(Record packet, String tag) {}
@@ -34,7 +38,8 @@ public final class ScriptedHandler extends LearnerHandler {
         execute(() -> {
             leader.addLearnerHandler(this);
             leader.waitForEpochAck(id, new StateSummary(0, 0));
-            leader.waitForStartup();
+            leader.addForwardingFollower(this);
+            if (hasSynced) leader.waitForStartup();
             return null;
         });
     }

@@ -1,0 +1,125 @@
+package zkentrypoint.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.jute.Record;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.SetDataRequest;
+import org.apache.zookeeper.server.DumbWatcher;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.RequestRecord;
+import org.apache.zookeeper.server.ServerCnxn;
+import org.apache.zookeeper.txn.SetDataTxn;
+import org.apache.zookeeper.txn.TxnHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import zkentrypoint.heap.Heap;
+
+/** A real leader with a heap of 128 MiB and a simulated clock. */
+class ProposalPacerTest {
+    private static final int MIB = 1 << 20;
+    private static final long WRITER = 7, READER = 8;
+
+    private final Heap heap = new Heap(128 * MIB);
+    private final BlockingQueue<Integer> answered = new LinkedBlockingQueue<>();
+    private volatile long nowMs;
+    private ExtendedPeer peer;
+    private ExtendedLeader leader;
+    private ExtendedLeaderServer server;
+
+    @BeforeEach
+    void lead(@TempDir File directory) throws Exception {
+        peer = Leaders.elect(directory, heap, () -> nowMs);
+        peer.setSyncLimit(5);
+        leader = (ExtendedLeader) peer.leader;
+        server = leader.server;
+        server.loadData();
+        for (long session : List.of(WRITER, READER)) server.getFirstTimeouts().put(session, 600_000);
+        server.startup();
+    }
+
+    @AfterEach
+    void shutDown() {
+        leader.disconnectLearners();
+        server.shutdown();
+    }
+
+    /** Proposes writes of 100 kB, which the log does not get. The last request is returned. */
+    private Request propose(int count) {
+        return assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            Request request = null;
+            for (int index = 0; index < count; index++) {
+                long zxid = server.getZxid() + 1;
+                server.setZxid(zxid);
+                var header = new TxnHeader(WRITER, 0, zxid, 0, OpCode.setData);
+                request =
+                        new Request(WRITER, 0, OpCode.setData, header, new SetDataTxn("/", new byte[100_000], 1), zxid);
+                leader.propose(request);
+            }
+            return request;
+        });
+    }
+
+    private void flushLog(Request last) throws Exception {
+        server.database.append(last);
+        server.database.commit();
+    }
+
+    private void submit(long session, int xid, int type, Record body) {
+        ServerCnxn client = new DumbWatcher(session) {
+            @Override
+            public int sendResponse(ReplyHeader header, Record reply, String tag, String key, Stat stat, int opCode) {
+                answered.add(header.getXid());
+                return 1;
+            }
+        };
+        var request = new Request(client, session, xid, type, RequestRecord.fromRecord(body), List.of());
+        request.setOwner(ServerCnxn.me);
+        server.submitRequestNow(request);
+    }
+
+    /** Expects that a ping and a read are answered behind the write of another session. Returns true if that was proposed. */
+    private boolean submitWriteAndRead() throws InterruptedException {
+        long zxid = server.getZxid();
+        submit(WRITER, 1, OpCode.setData, new SetDataRequest("/", new byte[1], -1));
+        submit(READER, -2, OpCode.ping, new ExistsRequest());
+        submit(READER, 1, OpCode.exists, new ExistsRequest("/", false));
+        assertEquals(-2, answered.poll(20, TimeUnit.SECONDS));
+        assertEquals(1, answered.poll(20, TimeUnit.SECONDS));
+        return server.getZxid() > zxid;
+    }
+
+    private void waitForProposalAfter(long zxid) throws InterruptedException {
+        while (server.getZxid() == zxid) Thread.sleep(10);
+    }
+
+    @Test
+    void writesGoOnBesideAStalledLogWhileTheHeapHasRoom() throws Exception {
+        heap.trackData(() -> 8 * MIB);
+        propose(200);
+        assertTrue(submitWriteAndRead());
+    }
+
+    @Test
+    void onlyWritesWaitForAStalledLogThatHasFilledItsShare() throws Exception {
+        heap.trackData(() -> 104 * MIB);
+        Request last = propose(50);
+        assertFalse(submitWriteAndRead());
+        flushLog(last);
+        waitForProposalAfter(last.zxid);
+    }
+}
