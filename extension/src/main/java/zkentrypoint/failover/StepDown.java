@@ -18,8 +18,8 @@ import zkentrypoint.support.Nullable;
  */
 public final class StepDown {
     private static final Logger LOG = LoggerFactory.getLogger(StepDown.class);
-    /** Caps syncLimit and initLimit wherever writes wait for them. The tutorial's syncLimit is over an hour. */
-    public static final long MAX_STALL_MS = 20_000;
+    /** Caps syncLimit wherever writes wait for it. The tutorial's syncLimit is over an hour. */
+    private static final long MAX_STALL_MS = 20_000;
 
     private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
 
@@ -105,7 +105,7 @@ public final class StepDown {
         }
     }
 
-    private long getStallLimitMs() {
+    public long getStallLimitMs() {
         return Math.min(member.getSyncLimitMs(), MAX_STALL_MS);
     }
 }

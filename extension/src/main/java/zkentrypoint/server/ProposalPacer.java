@@ -1,19 +1,20 @@
 package zkentrypoint.server;
 
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
 import javax.annotation.concurrent.GuardedBy;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.failover.Link;
-import zkentrypoint.failover.StepDown;
 import zkentrypoint.heap.ArraySize;
 import zkentrypoint.support.Daemons;
 import zkentrypoint.support.ZooKeeperInternals;
 
 /**
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
- * quorum. Writes slow down once a learner is far behind. If it still falls behind, it is disconnected and syncs again.
+ * quorum. Writes slow down once a learner is far behind. It is disconnected only when its time is up.
  *
  * The writes wait before ZooKeeper's processors, through which the reads and pings of the leader's clients pass too.
  *
@@ -33,6 +34,13 @@ final class ProposalPacer {
 
     @GuardedBy("this")
     private double nextWriteMs;
+
+    @GuardedBy("this")
+    private boolean isQueueFull;
+
+    /** When each learner was last seen to keep up or to sync. */
+    @GuardedBy("this")
+    private final Map<LearnerHandler, Long> excusedMs = new WeakHashMap<>();
 
     private volatile boolean holdsWrites;
 
@@ -68,7 +76,7 @@ final class ProposalPacer {
     }
 
     private synchronized boolean keepsHolding() {
-        boolean isPaced = checkLearners() > 0 && peer.nowMs() < nextWriteMs;
+        boolean isPaced = checkLearners() > 0 && (peer.nowMs() < nextWriteMs || isQueueFull);
         holdsWrites = leader.server.isRunning() && (isPaced || log.isFull());
         return holdsWrites;
     }
@@ -78,8 +86,11 @@ final class ProposalPacer {
     }
 
     /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */
+    @GuardedBy("this")
     private long checkLearners() {
         long timeoutMs = 0;
+        long nowMs = peer.nowMs();
+        long stallLimitMs = peer.stepDown.getStallLimitMs();
         long slowingBytes = peer.heap.learnerQueue.getLimitBytes() / 2;
         // Clients that fill the other shares slow writes down earlier, but must not cost a learner its connection.
         long maxBytes = peer.heap.learnerQueue.getLargestLimitBytes();
@@ -88,20 +99,23 @@ final class ProposalPacer {
             LongSupplier queue = createQueueMeter(learner);
             long bytes = queue.getAsLong();
             if (bytes > longestQueue.getAsLong()) longestQueue = queue;
-            if (bytes > maxBytes) {
+            // This ends after initLimit.
+            boolean isSyncing = leader.server.lease.isSyncing(learner);
+            if (isSyncing || bytes <= slowingBytes) excusedMs.put(learner, nowMs);
+            if (bytes > maxBytes && nowMs - excusedMs.computeIfAbsent(learner, unused -> nowMs) > stallLimitMs) {
                 LOG.warn(
-                        "Disconnecting the member at {}, which is {} MiB of transactions behind. It will sync again",
+                        "Disconnecting the member at {}, which has held up writes for too long, and is {} MiB behind",
                         learner.getSocket().getRemoteSocketAddress(),
                         bytes >> 20);
                 Link.disconnect(learner);
             } else if (bytes > slowingBytes) {
-                boolean isSyncing = leader.server.lease.isSyncing(learner);
-                timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : peer.getSyncLimitMs());
+                timeoutMs = Math.max(timeoutMs, isSyncing ? peer.getInitLimitMs() : stallLimitMs);
             }
         }
+        isQueueFull = longestQueue.getAsLong() > maxBytes;
         // The learners share their packets, so only the longest queue counts. It can drain while no write arrives.
         peer.heap.learnerQueue.track(longestQueue);
-        return Math.min(timeoutMs, StepDown.MAX_STALL_MS);
+        return timeoutMs;
     }
 
     private static LongSupplier createQueueMeter(LearnerHandler learner) {

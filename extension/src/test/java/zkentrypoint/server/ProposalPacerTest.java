@@ -21,12 +21,15 @@ import org.apache.zookeeper.server.DumbWatcher;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestRecord;
 import org.apache.zookeeper.server.ServerCnxn;
+import org.apache.zookeeper.server.quorum.ScriptedHandler;
 import org.apache.zookeeper.txn.SetDataTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import zkentrypoint.heap.Heap;
 
 /** A real leader with a heap of 128 MiB and a simulated clock. */
@@ -121,5 +124,37 @@ class ProposalPacerTest {
         assertFalse(submitWriteAndRead());
         flushLog(last);
         waitForProposalAfter(last.zxid);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLearnerThatFallsBehindSlowsDownWritesAndIsDroppedOnlyAfterItsTimeout(boolean hasSynced) throws Exception {
+        heap.trackData(() -> 104 * MIB);
+        peer.setInitLimit(200);
+        var learner = new ScriptedHandler(leader, 2, hasSynced);
+        // Writes that were already in progress can exceed the share.
+        for (int count = 0; count < 40; count++) flushLog(propose(1));
+        long zxid = server.getZxid();
+        nowMs = (hasSynced ? peer.getSyncLimitMs() : peer.getInitLimitMs()) - 1;
+        assertFalse(submitWriteAndRead());
+        Thread.sleep(100);
+        assertFalse(learner.getSocket().isClosed());
+        nowMs += peer.getSyncLimitMs() + 1;
+        waitForProposalAfter(zxid);
+        assertTrue(learner.getSocket().isClosed());
+    }
+
+    @Test
+    void slowedWritesContinueAtARateThatLastsForInitLimit() throws Exception {
+        heap.trackData(() -> 104 * MIB);
+        peer.setInitLimit(200);
+        var learner = new ScriptedHandler(leader, 2, false);
+        for (int count = 0; count < 16; count++) flushLog(propose(1));
+        long zxid = server.getZxid();
+        nowMs = 60_000;
+        assertFalse(submitWriteAndRead());
+        nowMs = 120_000;
+        waitForProposalAfter(zxid);
+        assertFalse(learner.getSocket().isClosed());
     }
 }
