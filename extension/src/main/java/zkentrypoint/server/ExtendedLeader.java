@@ -94,6 +94,17 @@ final class ExtendedLeader extends Leader implements Member.Leadership {
         return proposal;
     }
 
+    @Override
+    public long getEpochToPropose(long id, long acceptedEpoch) throws IOException, InterruptedException {
+        if (id != peer.getServerId()) return super.getEpochToPropose(id, acceptedEpoch);
+        peer.epochWaiter = Thread.currentThread();
+        try {
+            return super.getEpochToPropose(id, acceptedEpoch);
+        } finally {
+            peer.epochWaiter = null;
+        }
+    }
+
     /** The last step of a LearnerHandler before it syncs its learner, and the first that knows the learner's zxid. */
     @Override
     public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {

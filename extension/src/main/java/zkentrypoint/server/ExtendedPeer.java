@@ -33,6 +33,8 @@ import zkentrypoint.support.Supervisor;
  * <p>Threads: the main thread configures it before it starts. After that, only its own thread writes its fields.
  */
 final class ExtendedPeer extends QuorumPeer implements Member {
+    private static final int DEFAULT_INIT_LIMIT = 10;
+
     final Heap heap;
     final Supervisor supervisor;
     final Candidacy candidacy;
@@ -44,6 +46,8 @@ final class ExtendedPeer extends QuorumPeer implements Member {
     private long myId;
 
     private volatile @Nullable ExtendedLeader leadership;
+    /** Set while this server has won an election, and waits for a quorum to connect. */
+    volatile @Nullable Thread epochWaiter;
 
     ExtendedPeer(ServerSettings settings, Heap heap, Supervisor supervisor, LongSupplier clockMs) throws SaslException {
         this.settings = settings;
@@ -146,6 +150,17 @@ final class ExtendedPeer extends QuorumPeer implements Member {
             if (observer != null && getSyncEnabled()) LogBacklog.limit(observer, this);
         }
         super.setZabState(state);
+    }
+
+    /**
+     * A winner whose voters have moved on waits for initLimit (Leader.getEpochToPropose). Where the supervisor has raised
+     * that for large data, connectToLearnerMasterLimit has the usual value. Connecting takes no longer with more data.
+     */
+    @Override
+    public int getInitLimit() {
+        int connectLimit = getConnectToLearnerMasterLimit();
+        if (connectLimit <= 0 || Thread.currentThread() != epochWaiter) return super.getInitLimit();
+        return Math.min(super.getInitLimit(), Math.max(connectLimit, DEFAULT_INIT_LIMIT));
     }
 
     Truncation getTruncation() {
