@@ -104,7 +104,7 @@ public final class Flow {
                 if (ledger.waitsForWrites(growthBytes)) return true;
                 nextCost = RequestCost.of(next, transport, growthBytes);
             }
-            if (!ledger.admit(next.getInt(0), nextCost.replyBytes, nextCost.writeBytes)) return true;
+            if (!ledger.admit(next.getInt(0), nextCost.replyBytes(), nextCost.writeBytes())) return true;
             submit(next, nextCost);
         }
         return false;
@@ -112,10 +112,10 @@ public final class Flow {
 
     private void submit(ByteBuffer request, RequestCost cost) throws IOException {
         request.flip();
-        Refusal refusal = cost.refusal;
+        Refusal refusal = cost.refusal();
         next = null;
         nextCost = null;
-        if (refusal != null) FlowLog.recordRefusal(this, refusal.reason);
+        if (refusal != null) FlowLog.recordRefusal(this, refusal.reason());
         transport.submit(refusal == null ? request : refusal.createStandIn(request.getInt(0)));
     }
 

@@ -12,12 +12,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.heap.Heap;
+import zkentrypoint.support.Daemons;
 
 /**
  * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, and takes memory
@@ -39,11 +39,8 @@ public final class FlowMonitor {
 
     private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
     private static final AtomicBoolean IS_ENDING_OVERFLOW = new AtomicBoolean();
-    private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "FlowMonitor");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ScheduledExecutorService THREAD =
+            Executors.newSingleThreadScheduledExecutor(Daemons.createFactory("FlowMonitor"));
 
     static {
         FlowLog.load();
@@ -76,9 +73,7 @@ public final class FlowMonitor {
     /** Returns for how long each connection has been slowed down in total. */
     public static Map<ServerCnxn, Long> listSlowedMs() {
         Map<ServerCnxn, Long> result = new IdentityHashMap<>();
-        for (Flow flow : FLOWS) {
-            result.put(flow.transport.getConnection(), flow.notes.slowedMs);
-        }
+        FLOWS.forEach(flow -> result.put(flow.transport.getConnection(), flow.notes.slowedMs));
         return result;
     }
 
@@ -149,10 +144,8 @@ public final class FlowMonitor {
         notes.recentlySlowedMs += STEP_MS;
         if (notes.recentlySlowedMs != REPORTED_DELAY_MS) return;
         String holdings = flow.ledger.replies.isSlowed() ? "unsent replies" : "large requests";
-        long heldBytes =
-                flow.ledger.replies.isSlowed() ? flow.ledger.replies.getBytes() : flow.ledger.writes.getBytes();
-        FlowLog.recordSlowing(
-                flow, holdings + " fill their share of the heap, of which it holds " + (heldBytes >> 20) + " MiB");
+        long heldMib = (flow.ledger.replies.isSlowed() ? flow.ledger.replies : flow.ledger.writes).getBytes() >> 20;
+        FlowLog.recordSlowing(flow, holdings + " fill their share of the heap, of which it holds " + heldMib + " MiB");
     }
 
     /** Disconnects stalled clients for as long as others wait for the budget. */
@@ -161,10 +154,8 @@ public final class FlowMonitor {
         for (Flow flow : listLargestHolders(heldBytes)) {
             if (budget.serveWaiting()) return;
             if (flow.notes.notReadingMs > getStallLimitMs(flow)) {
-                disconnect(
-                        flow,
-                        "it has read no reply for " + flow.notes.notReadingMs / 1_000
-                                + " s, and others need the memory");
+                long seconds = flow.notes.notReadingMs / 1_000;
+                disconnect(flow, "it has read no reply for " + seconds + " s, and others need the memory");
             } else if (flow.notes.notSendingMs > getStallLimitMs(flow) && budget == Flow.UPLOADS) {
                 disconnect(flow, "it has not sent the rest of a request, and others need the memory");
             }
@@ -207,7 +198,7 @@ public final class FlowMonitor {
             if (bytes > Budget.ALLOWANCE_BYTES) holders.add(Map.entry(flow, bytes));
         }
         holders.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
-        return holders.stream().map(Map.Entry::getKey).collect(Collectors.toList());
+        return holders.stream().map(Map.Entry::getKey).toList();
     }
 
     private static void disconnect(Flow flow, String reason) {

@@ -39,6 +39,10 @@ final class Ledger {
     /** What they take apart from their shared bodies. */
     volatile long unsharedBytes;
 
+    /** How much of the first unsent reply has been sent. */
+    @GuardedBy("this")
+    private long sentBytes;
+
     @GuardedBy("this")
     private int reads;
     /** Set while the next request has room for its reply, and waits for the budget for writes. */
@@ -68,7 +72,8 @@ final class Ledger {
     /** Returns true if ZooKeeper may get the next request. A request that costs nothing as a write is a read. */
     synchronized boolean admit(int xid, long replyBytes, long writeBytes) {
         Request request = new Request(xid, OVERHEAD_BYTES + replyBytes, writeBytes);
-        if (request.isRead() && hasTooManyReads()) {
+        // A znode can grow after its size was looked up, so all reads in progress must fit even then.
+        if (request.isRead() && reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes()) {
             resumesOnReply = true;
             return false;
         }
@@ -95,19 +100,13 @@ final class Ledger {
         return mustWait;
     }
 
-    /** A znode can grow after its size was looked up, so all reads in progress must fit even then. */
-    @GuardedBy("this")
-    private boolean hasTooManyReads() {
-        return reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes();
-    }
-
     /**
      * Replaces the charges of a request with that of its reply. A watch event belongs to no request. Replies from
      * ZooKeeper's cache can share their body, which is null if that does not matter.
      */
     synchronized void recordQueued(int xid, int length, @Nullable byte[] body) {
         if (isClosed) return;
-        Reply reply = new Reply(length, body);
+        Reply reply = new Reply(length, OVERHEAD_BYTES + (body == null ? ArraySize.of(length) : 0), body);
         unsent.add(reply);
         if (body != null) replies.share(body, 1);
         unsharedBytes += reply.cost;
@@ -134,15 +133,14 @@ final class Ledger {
 
     /** A reply stays on the heap until its last byte has been sent. */
     synchronized void recordSent(long length) {
-        long rest = length;
+        sentBytes += length;
         long releasedBytes = 0;
-        while (!unsent.isEmpty() && unsent.element().remaining <= rest) {
+        while (!unsent.isEmpty() && unsent.element().length <= sentBytes) {
             Reply reply = unsent.remove();
-            rest -= reply.remaining;
+            sentBytes -= reply.length;
             releasedBytes += reply.cost;
             if (reply.body != null) replies.share(reply.body, -1);
         }
-        if (!unsent.isEmpty()) unsent.element().remaining -= rest;
         unsharedBytes -= releasedBytes;
         replies.adjust(-releasedBytes);
     }
@@ -151,7 +149,7 @@ final class Ledger {
     synchronized void close() {
         if (isClosed) return;
         isClosed = true;
-        recordSent(Long.MAX_VALUE);
+        recordSent(unsent.stream().mapToLong(Reply::length).sum());
         upload.close(0);
         replies.close(0);
         writes.close(
@@ -184,15 +182,5 @@ final class Ledger {
         }
     }
 
-    private static final class Reply {
-        final @Nullable byte[] body;
-        final long cost;
-        long remaining;
-
-        Reply(int length, @Nullable byte[] body) {
-            this.body = body;
-            cost = OVERHEAD_BYTES + (body == null ? ArraySize.of(length) : 0);
-            remaining = length;
-        }
-    }
+    private record Reply(int length, long cost, @Nullable byte[] body) {}
 }

@@ -5,23 +5,16 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 
 /**
  * A request that ZooKeeper must not get. It gets the deletion of an empty path instead, which it answers with
- * BadArguments, in the order of the session's requests. It is immutable.
+ * BadArguments, in the order of the session's requests.
+ *
+ * @param operations the number of operations of a multi, or 0 for any other request
  */
-final class Refusal {
+record Refusal(String reason, int operations) {
     private static final int ANY_VERSION = -1;
     /** The type, a flag that ends the multi, and an error code (MultiHeader). */
     private static final int MULTI_HEADER_BYTES = 2 * Integer.BYTES + 1;
 
     private static final int DELETE_BYTES = 2 * Integer.BYTES;
-
-    final String reason;
-    /** The number of operations of a multi, or 0 for any other request. */
-    private final int operations;
-
-    Refusal(String reason, int operations) {
-        this.reason = reason;
-        this.operations = operations;
-    }
 
     int getStandInLength() {
         int bodyBytes =

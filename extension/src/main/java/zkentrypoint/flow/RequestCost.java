@@ -22,8 +22,14 @@ import zkentrypoint.heap.Heap;
 import zkentrypoint.heap.TransactionLimit;
 import zkentrypoint.support.Nullable;
 
-/** An estimate of the heap that a request and its reply will take. It is immutable. */
-final class RequestCost {
+/**
+ * An estimate of the heap that a request and its reply will take.
+ *
+ * @param writeBytes is 0 only for a read
+ * @param refusal is null if ZooKeeper may get the request
+ */
+record RequestCost(
+        long replyBytes, long writeBytes, @Nullable Refusal refusal) {
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
     static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
@@ -31,18 +37,6 @@ final class RequestCost {
 
     private static final int TYPE_OFFSET = Integer.BYTES;
     private static final int BODY_OFFSET = 2 * Integer.BYTES;
-
-    final long replyBytes;
-    /** This is 0 only for a read. */
-    final long writeBytes;
-    /** Null if ZooKeeper may get the request. */
-    final @Nullable Refusal refusal;
-
-    private RequestCost(long replyBytes, long writeBytes, @Nullable Refusal refusal) {
-        this.replyBytes = replyBytes;
-        this.writeBytes = writeBytes;
-        this.refusal = refusal;
-    }
 
     /** The request fills its buffer, whose position does not matter. A read reserves {@code growthBytes} in addition. */
     static RequestCost of(ByteBuffer request, Transport transport, long growthBytes) {
@@ -99,9 +93,7 @@ final class RequestCost {
         ZKDatabase database = Objects.requireNonNull(transport.getServer()).getZKDatabase();
         int type = request.getInt(TYPE_OFFSET);
         switch (type) {
-            case OpCode.getData:
-            case OpCode.getChildren:
-            case OpCode.getChildren2:
+            case OpCode.getData, OpCode.getChildren, OpCode.getChildren2:
                 // All three consist of a path and a flag.
                 return measureZnode(
                         database, type, parse(request, new GetDataRequest()).getPath());
@@ -130,11 +122,7 @@ final class RequestCost {
     }
 
     private static long measureStrings(Collection<String> strings) {
-        long bytes = 0;
-        for (String string : strings) {
-            bytes += Integer.BYTES + string.length();
-        }
-        return bytes;
+        return strings.stream().mapToLong(text -> Integer.BYTES + text.length()).sum();
     }
 
     private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {
@@ -150,22 +138,14 @@ final class RequestCost {
 
     /** Returns null for the other types, whose transactions are as large as their requests. */
     private static @Nullable Record createGrowingRecord(int type) {
-        switch (type) {
-            case OpCode.create:
-            case OpCode.create2:
-            case OpCode.createContainer:
-                return new CreateRequest();
-            case OpCode.createTTL:
-                return new CreateTTLRequest();
-            case OpCode.setACL:
-                return new SetACLRequest();
-            case OpCode.auth:
-                return new AuthPacket();
-            case OpCode.multi:
-                return new MultiOperationRecord();
-            default:
-                return null;
-        }
+        return switch (type) {
+            case OpCode.create, OpCode.create2, OpCode.createContainer -> new CreateRequest();
+            case OpCode.createTTL -> new CreateTTLRequest();
+            case OpCode.setACL -> new SetACLRequest();
+            case OpCode.auth -> new AuthPacket();
+            case OpCode.multi -> new MultiOperationRecord();
+            default -> null;
+        };
     }
 
     private static <T extends Record> T parse(ByteBuffer request, T record) throws IOException {

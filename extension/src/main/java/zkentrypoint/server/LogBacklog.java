@@ -21,7 +21,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  * The transactions that a member has taken on, but not yet flushed to its log. A quorum commits without this member,
  * so the limits on clients do not keep these from filling the heap of a member whose volume is slower than the others.
  *
- * <p>Threads: one at a time. Any thread may read the volatile fields.
+ * <p>Threads: any. Its monitor guards the queue.
  */
 final class LogBacklog {
     /** The objects around a transaction. */
@@ -48,13 +48,13 @@ final class LogBacklog {
     }
 
     /** Adds a transaction that is on its way to the log. */
-    void add(long zxid, long bytes) {
+    synchronized void add(long zxid, long bytes) {
         entries.add(new SizedTransaction(zxid, OVERHEAD_BYTES + bytes));
         totalBytes += OVERHEAD_BYTES + bytes;
         lastZxid = zxid;
     }
 
-    boolean isFull() {
+    synchronized boolean isFull() {
         long flushed = flushedZxid.getAsLong();
         while (!entries.isEmpty() && entries.element().zxid() <= flushed) {
             totalBytes -= entries.remove().bytes();

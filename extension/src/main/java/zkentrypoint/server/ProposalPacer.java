@@ -18,8 +18,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  *
  * The writes wait before ZooKeeper's processors, through which the reads and pings of the leader's clients pass too.
  *
- * <p>Threads: the PrepRequestProcessor records the proposals, and a thread of its own runs while writes are held. Its
- * monitor guards the backlog.
+ * <p>Threads: the PrepRequestProcessor records the proposals, and a thread of its own runs while writes are held.
  */
 final class ProposalPacer {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalPacer.class);
@@ -68,7 +67,7 @@ final class ProposalPacer {
     private void holdWrites() {
         long stalledMs = 0;
         while (keepsHolding()) {
-            stalledMs = isLogFull() ? stalledMs + LogBacklog.POLL_INTERVAL_MS : 0;
+            stalledMs = log.isFull() ? stalledMs + LogBacklog.POLL_INTERVAL_MS : 0;
             if (peer.stepDown.checkStalledLog(stalledMs, leader)) stalledMs = 0;
             LogBacklog.pause();
         }
@@ -79,10 +78,6 @@ final class ProposalPacer {
         boolean isPaced = checkLearners() > 0 && (peer.nowMs() < nextWriteMs || isQueueFull);
         holdsWrites = leader.server.isRunning() && (isPaced || log.isFull());
         return holdsWrites;
-    }
-
-    private synchronized boolean isLogFull() {
-        return log.isFull();
     }
 
     /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */

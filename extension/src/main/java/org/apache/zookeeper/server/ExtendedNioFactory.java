@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import zkentrypoint.setup.FewerThreads;
 import zkentrypoint.setup.ServerSetup;
+import zkentrypoint.support.Daemons;
 
 /** ZooKeeper's NIO connection factory, whose connections have flow control. */
 public final class ExtendedNioFactory extends NIOServerCnxnFactory {
@@ -21,11 +22,7 @@ public final class ExtendedNioFactory extends NIOServerCnxnFactory {
             createPool("NIOGreeter", Math.max(4, 2 * Runtime.getRuntime().availableProcessors()));
 
     private static ExecutorService createPool(String name, int size) {
-        return Executors.newFixedThreadPool(size, task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Executors.newFixedThreadPool(size, Daemons.createFactory(name));
     }
 
     @Override
