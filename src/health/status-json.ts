@@ -77,6 +77,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
         znodes: Number(mntr.get('zk_znode_count')),
         dataBytes: Number(mntr.get('zk_approximate_data_size')),
         watches: Number(mntr.get('zk_watch_count')),
+        ...(readCounter('zk_heap_full') === 1 && { isHeapFull: true }),
         ...supervisor.heapUsage?.(),
       },
     }),

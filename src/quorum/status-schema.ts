@@ -159,6 +159,8 @@ export const StatusSchema = v.object({
       heapUsedBytes: v.optional(AmountSchema),
       heapMaxBytes: v.optional(AmountSchema),
       heapAfterFullGcBytes: v.optional(AmountSchema),
+      /** The data leaves the extension's flow control only its minimum. */
+      isHeapFull: v.optional(v.boolean()),
     }),
   ),
   resources: lenient(unchanged(ResourcesSchema)),

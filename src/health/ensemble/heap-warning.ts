@@ -34,6 +34,13 @@ export function describeHeapPressure(
   platform?: Platform,
 ): string[] {
   const program = getEnsembleProgram(platform);
+  const full = members.filter(({ details }) => details?.contents?.isHeapFull).map(({ name }) => name);
+  const fix = `Fix: run ${program} inspect to see which znodes have grown, or ${program} top for the watches, and delete what is not needed or raise the heap.`;
+  if (full.length > 0)
+    return [
+      `The data leaves almost no room in the heap of ${full.join(', ')}, so large requests, and writes during a sync, have to wait. ZooKeeper exits when its heap is full.`,
+      fix,
+    ];
   const [fullest] = members
     .flatMap(({ name, extension, details }) => {
       if (!details?.contents || !details.resources) return [];
@@ -61,6 +68,6 @@ export function describeHeapPressure(
     `Live data fills about ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
     isCacheLikely && sufficientBytes > heapBytes
       ? `The znodes and watches explain only part of that. The likely cause is large writes, because ZooKeeper caches its last ${MIN_COMMIT_LOG_COUNT} transactions whatever their size. Fix: run ${program} inspect to see the heap that they need. ${formatSize(sufficientBytes)} suffices for writes of up to 1 MiB.`
-      : `Fix: run ${program} inspect to see which znodes have grown, or ${program} top for the watches, and delete what is not needed or raise the heap.`,
+      : fix,
   ];
 }

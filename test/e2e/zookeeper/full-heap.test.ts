@@ -69,6 +69,13 @@ describe.runIf(hasExtension)('a heap that is 70% full', () => {
         for (const { connection } of greedy) connection.socket.resume();
         expect(countFailures((await Promise.all(replies)).flat())).toBe(0);
       });
+
+      if (filler !== 'large znodes') return;
+      for (let index = 0; index < 10; index += 1)
+        await loader.send(request.create(`/more-${index}`, 'x'.repeat(600_000)));
+      await expect
+        .poll(async () => (await servers.member.run(['status'])).stdout)
+        .toContain('leaves almost no room');
     },
   );
 });

@@ -15,6 +15,12 @@ it.each<[string, number, object, boolean]>([
   ['500 MB of large znodes in 1 GiB', 1_024, { znodes: 125_000, dataBytes: 500e6 }, false],
   ['many small znodes', 512, { znodes: 1e6, dataBytes: 40e6 }, true],
   ['watches on absent znodes that fill two thirds of a small heap', 64, { watches: 130_000 }, true],
+  [
+    'values that take whole regions, as only the extension knows',
+    128,
+    { dataBytes: 58e6, isHeapFull: true },
+    true,
+  ],
   ['many watches', 256, { watches: 1e6 }, true],
   [
     'a full collection that freed little',

@@ -1,9 +1,11 @@
 package zkentrypoint.flow;
 
 import org.apache.zookeeper.metrics.Counter;
+import org.apache.zookeeper.metrics.MetricsContext;
 import org.apache.zookeeper.server.ServerMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import zkentrypoint.heap.Heap;
 import zkentrypoint.support.ClientLog;
 
 /**
@@ -13,19 +15,19 @@ import zkentrypoint.support.ClientLog;
  */
 final class FlowLog {
     private static final Logger LOG = LoggerFactory.getLogger(FlowMonitor.class);
-    private static final Counter SLOWED_MS = createCounter("clients_slowed_ms");
-    private static final Counter DISCONNECTED = createCounter("slow_clients_disconnected");
+    private static final MetricsContext METRICS =
+            ServerMetrics.getMetrics().getMetricsProvider().getRootContext();
+    private static final Counter SLOWED_MS = METRICS.getCounter("clients_slowed_ms");
+    private static final Counter DISCONNECTED = METRICS.getCounter("slow_clients_disconnected");
     private static final ClientLog SLOWED_LOG = new ClientLog(5);
     private static final ClientLog CLOSED_LOG = new ClientLog(10);
     private static final ClientLog REFUSED_LOG = new ClientLog(5);
 
     private FlowLog() {}
 
-    /** Makes the counters appear before their first event. */
-    static void load() {}
-
-    private static Counter createCounter(String name) {
-        return ServerMetrics.getMetrics().getMetricsProvider().getRootContext().getCounter(name);
+    /** This also makes the counters appear before their first event. */
+    static void registerMetrics() {
+        METRICS.registerGauge("heap_full", () -> Heap.OF_JVM.isFull() ? 1 : 0);
     }
 
     static void countSlowedMs(long ms) {

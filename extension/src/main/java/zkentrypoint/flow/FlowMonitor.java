@@ -43,7 +43,7 @@ public final class FlowMonitor {
             Executors.newSingleThreadScheduledExecutor(Daemons.createFactory("FlowMonitor"));
 
     static {
-        FlowLog.load();
+        FlowLog.registerMetrics();
         THREAD.scheduleWithFixedDelay(() -> runLogged(FlowMonitor::step), STEP_MS, STEP_MS, TimeUnit.MILLISECONDS);
     }
 

@@ -50,6 +50,11 @@ public final class Heap {
         return Math.max(minRoomBytes, usableBytes - dataBytes.getAsLong());
     }
 
+    /** Checks whether the data leaves the shares only their minimum. */
+    public boolean isFull() {
+        return getRoomBytes() == minRoomBytes;
+    }
+
     /** Returns all that the data leaves, including the part for the garbage collector. */
     public long getFreeBytes() {
         return 2 * minRoomBytes + Math.max(0, usableBytes - dataBytes.getAsLong());
