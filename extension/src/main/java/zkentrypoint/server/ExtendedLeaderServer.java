@@ -3,6 +3,7 @@ package zkentrypoint.server;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.KeeperException.SessionExpiredException;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
@@ -104,11 +105,12 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     }
 
     private boolean mayHaveToWait(Request request, Sender sender) {
-        return request.type == OpCode.sync || isHeld(request) || lease.waiting.has(sender);
+        return request.type == OpCode.sync || getHold(request).getAsBoolean() || lease.waiting.has(sender);
     }
 
-    private boolean isHeld(Request request) {
-        return request.isQuorum() && getLeader() instanceof ExtendedLeader leader && leader.pacer.holdsWrites();
+    private BooleanSupplier getHold(Request request) {
+        boolean isWrite = request.isQuorum();
+        return isWrite && getLeader() instanceof ExtendedLeader leader ? leader.pacer.getHold() : () -> false;
     }
 
     @Override
@@ -135,16 +137,18 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     /** A sync or a held write of this server's own client, or a later request of the same session. */
     private final class ClientRequest implements WaitingRequests.Entry {
         private final Request request;
+        private final BooleanSupplier hold;
         private final long arrivedMs = lease.now();
         private final long committedOnArrival = committedZxid;
 
         ClientRequest(Request request) {
             this.request = request;
+            hold = getHold(request);
         }
 
         @Override
         public boolean isReady() {
-            if (request.type != OpCode.sync) return !isHeld(request);
+            if (request.type != OpCode.sync) return !hold.getAsBoolean();
             return lease.wasHeldSince(arrivedMs) && getLastProcessedZxid() >= committedOnArrival;
         }
 
@@ -158,15 +162,17 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     /** A sync or a held write that a learner has forwarded, or a later request of the same learner. */
     private final class LearnerRequest implements WaitingRequests.Entry {
         private final Request request;
+        private final BooleanSupplier hold;
         private final long arrivedMs = lease.now();
 
         LearnerRequest(Request request) {
             this.request = request;
+            hold = getHold(request);
         }
 
         @Override
         public boolean isReady() {
-            return request.type == OpCode.sync ? lease.wasHeldSince(arrivedMs) : !isHeld(request);
+            return request.type == OpCode.sync ? lease.wasHeldSince(arrivedMs) : !hold.getAsBoolean();
         }
 
         @Override

@@ -2,6 +2,8 @@ package zkentrypoint.server;
 
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.annotation.concurrent.GuardedBy;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
@@ -16,7 +18,7 @@ import zkentrypoint.support.ZooKeeperInternals;
  * Keeps a leader's heap from filling with transactions for a learner, or for its own log, that is slower than the
  * quorum. Writes slow down once a learner is far behind. It is disconnected only when its time is up.
  *
- * The writes wait before ZooKeeper's processors, through which the reads and pings of the leader's clients pass too.
+ * <p>The writes wait before ZooKeeper's processors, through which the reads and pings of the leader's clients pass too.
  *
  * <p>Threads: the PrepRequestProcessor records the proposals, and a thread of its own runs while writes are held.
  */
@@ -41,7 +43,7 @@ final class ProposalPacer {
     @GuardedBy("this")
     private final Map<LearnerHandler, Long> excusedMs = new WeakHashMap<>();
 
-    private volatile boolean holdsWrites;
+    private volatile AtomicBoolean hold = new AtomicBoolean();
 
     ProposalPacer(ExtendedLeader leader, ExtendedPeer peer) {
         this.leader = leader;
@@ -49,8 +51,9 @@ final class ProposalPacer {
         log = new LogBacklog(peer.heap.logBacklog, leader.server.database::getFlushedZxid);
     }
 
-    boolean holdsWrites() {
-        return holdsWrites;
+    /** Says whether a write that arrives now must still wait. No later hold affects it, so no sender starves. */
+    BooleanSupplier getHold() {
+        return hold::get;
     }
 
     synchronized void record(long zxid, int bytes) {
@@ -59,8 +62,8 @@ final class ProposalPacer {
         // At this rate, a learner that reads nothing fills its share when its timeout has passed.
         double part = (PACKET_OVERHEAD_BYTES + bytes) / (peer.heap.learnerQueue.getLimitBytes() / 2.0);
         nextWriteMs = timeoutMs == 0 ? 0 : Math.max(nextWriteMs, peer.nowMs()) + part * timeoutMs;
-        if (holdsWrites || (timeoutMs == 0 && !log.isFull())) return;
-        holdsWrites = true;
+        if (hold.get() || (timeoutMs == 0 && !log.isFull())) return;
+        hold = new AtomicBoolean(true);
         Daemons.start("ProposalPacer", this::holdWrites);
     }
 
@@ -76,8 +79,8 @@ final class ProposalPacer {
 
     private synchronized boolean keepsHolding() {
         boolean isPaced = checkLearners() > 0 && (peer.nowMs() < nextWriteMs || isQueueFull);
-        holdsWrites = leader.server.isRunning() && (isPaced || log.isFull());
-        return holdsWrites;
+        hold.set(leader.server.isRunning() && (isPaced || log.isFull()));
+        return hold.get();
     }
 
     /** Returns the longest timeout in milliseconds of any slow learner, or 0 if there is none. */

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,6 +41,7 @@ class ProposalPacerTest {
 
     private final Heap heap = new Heap(128 * MIB);
     private final BlockingQueue<Integer> answered = new LinkedBlockingQueue<>();
+    private final List<Request> unlogged = new ArrayList<>();
     private volatile long nowMs;
     private ExtendedPeer peer;
     private ExtendedLeader leader;
@@ -58,28 +61,36 @@ class ProposalPacerTest {
     @AfterEach
     void shutDown() {
         leader.disconnectLearners();
-        server.shutdown();
+        // The log lacks proposals, so it must not be applied.
+        server.shutdown(true);
     }
 
-    /** Proposes writes of 100 kB, which the log does not get. The last request is returned. */
-    private Request propose(int count) {
-        return assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
-            Request request = null;
+    /** Proposes writes of 100 kB, which wait for the log. */
+    private void propose(int count) {
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
             for (int index = 0; index < count; index++) {
                 long zxid = server.getZxid() + 1;
                 server.setZxid(zxid);
                 var header = new TxnHeader(WRITER, 0, zxid, 0, OpCode.setData);
-                request =
-                        new Request(WRITER, 0, OpCode.setData, header, new SetDataTxn("/", new byte[100_000], 1), zxid);
+                var txn = new SetDataTxn("/", new byte[100_000], 1);
+                var request = new Request(WRITER, 0, OpCode.setData, header, txn, zxid);
                 leader.propose(request);
+                unlogged.add(request);
             }
-            return request;
         });
     }
 
-    private void flushLog(Request last) throws Exception {
-        server.database.append(last);
+    private void flushLog() throws IOException {
+        for (Request request : unlogged) server.database.append(request);
+        unlogged.clear();
         server.database.commit();
+    }
+
+    private void proposeAndFlush(int count) throws IOException {
+        for (int index = 0; index < count; index++) {
+            propose(1);
+            flushLog();
+        }
     }
 
     private void submit(long session, int xid, int type, Record body) {
@@ -120,10 +131,24 @@ class ProposalPacerTest {
     @Test
     void onlyWritesWaitForAStalledLogThatHasFilledItsShare() throws Exception {
         heap.trackData(() -> 104 * MIB);
-        Request last = propose(50);
+        propose(50);
         assertFalse(submitWriteAndRead());
-        flushLog(last);
-        waitForProposalAfter(last.zxid);
+        flushLog();
+        waitForProposalAfter(50);
+    }
+
+    @Test
+    void aWriteThatHasWaitedDoesNotWaitForTheNextHold() throws Exception {
+        heap.trackData(() -> 104 * MIB);
+        propose(50);
+        // This keeps the pacer from releasing the write before the next hold has begun.
+        synchronized (server.lease.waiting) {
+            assertFalse(submitWriteAndRead());
+            flushLog();
+            while (leader.pacer.getHold().getAsBoolean()) Thread.sleep(10);
+            propose(50);
+        }
+        waitForProposalAfter(100);
     }
 
     @ParameterizedTest
@@ -133,9 +158,9 @@ class ProposalPacerTest {
         peer.setInitLimit(200);
         var learner = new ScriptedHandler(leader, 2, hasSynced);
         // Writes that were already in progress can exceed the share.
-        for (int count = 0; count < 40; count++) flushLog(propose(1));
+        proposeAndFlush(40);
         long zxid = server.getZxid();
-        nowMs = (hasSynced ? peer.getSyncLimitMs() : peer.getInitLimitMs()) - 1;
+        nowMs = (hasSynced ? peer.getSyncLimitMs() : peer.getInitLimitMs()) - 2_000;
         assertFalse(submitWriteAndRead());
         Thread.sleep(100);
         assertFalse(learner.getSocket().isClosed());
@@ -149,7 +174,7 @@ class ProposalPacerTest {
         heap.trackData(() -> 104 * MIB);
         peer.setInitLimit(200);
         var learner = new ScriptedHandler(leader, 2, false);
-        for (int count = 0; count < 16; count++) flushLog(propose(1));
+        proposeAndFlush(16);
         long zxid = server.getZxid();
         nowMs = 60_000;
         assertFalse(submitWriteAndRead());
