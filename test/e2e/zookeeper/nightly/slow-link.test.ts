@@ -32,6 +32,8 @@ describe.runIf(hasExtension && canFilterPackets())('over a link of 100 Mbit/s', 
         return servers.close();
       });
       while (clients.length < READERS) clients.push(await PipeliningClient.open(servers.endpoint));
+      // Linux would abort a connection whose packets its own queue drops 15 times (tcp_probe_timer), whatever the server.
+      ensemble?.configure(servers.member, 'sysctl -qw net.ipv4.tcp_retries2=250');
       ensemble?.configure(
         servers.member,
         'tc qdisc add dev eth0 root tbf rate 100mbit burst 128kb latency 50ms',
