@@ -25,8 +25,8 @@ export const APPLICATIONS: readonly Workload[] = [
   {
     title: 'a cache lists and watches a tree of 10 MB',
     benchmark: 'Go',
-    libraries: ['kazoo', 'Go', 'C'],
-    sample: ['Go NIO'],
+    libraries: ['kazoo', 'Go', 'C', 'Node.js', 'Rust'],
+    sample: ['Go NIO', 'Node.js NIO'],
     async run(scene) {
       const client = await scene.connect('cache');
       const paths = await scene.createChildren(client, '/tree', 1_000, 10_000);

@@ -1,15 +1,18 @@
-/** Downloads the four client libraries, and builds the program in clients/ for each. */
+/** Downloads the client libraries, and builds the program in clients/ for each. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import type { Transport } from './servers.ts';
 
-const LIBRARIES = ['Java', 'kazoo', 'Go', 'C'] as const;
+const LIBRARIES = ['Java', 'kazoo', 'Go', 'C', 'Node.js', 'Rust'] as const;
 export type Library = (typeof LIBRARIES)[number];
 export type ClientCommands = Readonly<Record<Library, readonly string[]>>;
 
 const SOURCES = join(import.meta.dirname, 'clients');
+/** Its build takes minutes, so it is kept, and only long runs need it. */
+const RUST_BUILD = join(import.meta.dirname, '../../.cache/rust-client');
 
 const PREREQUISITES = {
   Maven: 'command -v mvn',
@@ -23,7 +26,12 @@ export const listMissingPrerequisites = (): string[] =>
     .filter(([, command]) => spawnSync('sh', ['-c', command], { stdio: 'ignore' }).status !== 0)
     .map(([name]) => name);
 
-export async function buildClients(javaHome: string, directory: string): Promise<ClientCommands> {
+/** Without `hasRust`, which needs Cargo, the command of that client is empty. */
+export async function buildClients(
+  javaHome: string,
+  directory: string,
+  hasRust = false,
+): Promise<ClientCommands> {
   const fetchTool = async (name: string) =>
     (await execa(join(import.meta.dirname, '../../scripts/fetch-tool'), [name])).stdout;
   const build = execa({ cwd: SOURCES });
@@ -37,6 +45,7 @@ export async function buildClients(javaHome: string, directory: string): Promise
     build`${java} -XX:TieredStopAtLevel=1 -cp ${classPath} ${javac} -d ${directory} Client.java`,
     build`go build -o ${goClient} client.go`,
     build`cc -O2 -Wall -Wextra -Werror -o ${cClient} client.c -lzookeeper_mt`,
+    hasRust && build`cargo build --locked --manifest-path rust/Cargo.toml --target-dir ${RUST_BUILD}`,
   ]);
   const javaFlags = [
     '-XX:TieredStopAtLevel=1',
@@ -49,9 +58,11 @@ export async function buildClients(javaHome: string, directory: string): Promise
     kazoo: ['env', `PYTHONPATH=${kazoo}`, 'python3', join(SOURCES, 'client.py')],
     Go: [goClient],
     C: [cClient],
+    'Node.js': [process.execPath, fileURLToPath(import.meta.resolve('./clients/node-client.ts'))],
+    Rust: hasRust ? [join(RUST_BUILD, 'debug/rust-client')] : [],
   };
 }
 
-/** Debian builds the C client without TLS. */
+/** node-zookeeper-client has no TLS, and the C and Rust clients are built without it. */
 export const listLibraries = (transport: Transport): Library[] =>
-  LIBRARIES.filter((library) => library !== 'C' || transport === 'NIO');
+  transport === 'TLS' ? ['Java', 'kazoo', 'Go'] : [...LIBRARIES];

@@ -1,7 +1,6 @@
 /** Healthy clients that resemble the greedy ones which the flow control holds back, or that have such neighbors. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, MODE } from './client.ts';
-import { listLibraries } from './libraries.ts';
 import { FAST } from './link.ts';
 import { listPaths, type Scene, type Workload } from './scene.ts';
 import { countLogFlushes } from './servers.ts';
@@ -11,7 +10,7 @@ const SMALL_HEAP = { size: 1, heapMib: 128 };
 const repeat = (path: string, count: number) => Array<string>(count).fill(path);
 
 function connectEveryLibrary(scene: Scene, options: Parameters<Scene['connect']>[1]): Promise<Client[]> {
-  const libraries = listLibraries(scene.servers.transport);
+  const libraries = scene.listLibraries();
   return Promise.all(libraries.map((library) => scene.connect(library, { ...options, library })));
 }
 
@@ -79,6 +78,8 @@ export const LIMITS: readonly Workload[] = [
   },
   {
     title: 'a client that reads 10 kB/s for longer than its session timeout stays connected',
+    // The Node.js and Rust clients fail this with plain ZooKeeper too.
+    libraries: ['Java', 'kazoo', 'Go', 'C'],
     waits: true,
     sample: ['Go TLS', 'C NIO'],
     async run(scene) {
@@ -125,7 +126,7 @@ export const LIMITS: readonly Workload[] = [
   },
   {
     title: 'each read and each watch event follows the write before it in a pipeline',
-    libraries: ['Java', 'kazoo', 'C'],
+    libraries: ['Java', 'kazoo', 'C', 'Node.js'],
     sample: ['Java NIO'],
     async run(scene) {
       const client = await scene.connect('client');

@@ -2,6 +2,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listenForTest } from '../support/tcp-servers.ts';
+import { matchReplies } from './replies.ts';
 
 const STEP_MS = 20;
 
@@ -21,19 +22,28 @@ export type Link = Awaited<ReturnType<typeof createLink>>;
 export async function createLink(
   getServer: () => { readonly host: string; readonly port: number },
   initial: Partial<LinkSettings> = {},
+  isPlaintext = false,
 ) {
   const settings = { ...FAST, ...initial };
   let limit = Infinity;
   const carriedBytes = { upload: 0, download: 0 };
+  /** The xids of the replies that answer no request. They are visible only without TLS. */
+  const unaskedReplies: number[] = [];
   const sockets = new Set<Socket>();
 
-  async function forward(from: Socket, to: Socket, direction: 'upload' | 'download'): Promise<void> {
+  async function forward(
+    from: Socket,
+    to: Socket,
+    direction: 'upload' | 'download',
+    scan?: (bytes: Buffer) => void,
+  ): Promise<void> {
     let delivered: Promise<unknown> = Promise.resolve();
     for await (const chunk of from as AsyncIterable<Buffer>)
       for (let rest = chunk; rest.length > 0 && !to.destroyed;) {
         const rate = Math.min(settings[direction], limit);
         const part = rest.subarray(0, Math.ceil((rate * STEP_MS) / 1_000));
         rest = rest.subarray(part.length);
+        scan?.(part);
         if (rate < Infinity) await sleep((1_000 * part.length) / rate || STEP_MS);
         const arrival = settings.roundTripMs > 0 && sleep(settings.roundTripMs / 2);
         delivered = Promise.all([delivered, arrival]).then(() => to.write(part));
@@ -48,12 +58,13 @@ export async function createLink(
     createServer({ noDelay: true }, (client) => {
       if (settings.isDown) return void client.destroy();
       const member = connect({ ...getServer(), noDelay: true });
+      const scanners = isPlaintext ? matchReplies((xid) => unaskedReplies.push(xid)) : undefined;
       for (const [from, to, direction] of [
         [client, member, 'upload'],
         [member, client, 'download'],
       ] as const) {
         sockets.add(from.on('error', () => {}).on('close', () => sockets.delete(from)));
-        forward(from, to, direction).then(
+        forward(from, to, direction, scanners?.[direction]).then(
           () => to.destroySoon(),
           () => to.destroy(),
         );
@@ -66,6 +77,7 @@ export async function createLink(
   return {
     address: `127.0.0.1:${server.port}`,
     carriedBytes,
+    unaskedReplies,
     set: (changes: Partial<LinkSettings>) => void Object.assign(settings, changes),
     /** Caps both directions, whatever the settings say. */
     limit(bytesPerSecond: number): void {

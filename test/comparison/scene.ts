@@ -1,13 +1,13 @@
 /** One run of a workload on one side. */
 import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { Client, MODE, type Observation } from './client.ts';
-import type { ClientCommands, Library } from './libraries.ts';
+import { type ClientCommands, type Library, listLibraries } from './libraries.ts';
 import { createLink, type Link, type LinkSettings } from './link.ts';
 import type { ServerOptions, Servers, Transport } from './servers.ts';
 
 export interface Workload {
   readonly title: string;
-  /** It runs once with each. The default is all four. */
+  /** It runs once with each. The default is all. */
   readonly libraries?: readonly Library[];
   /** The cases that CI runs. */
   readonly sample?: readonly `${Library} ${Transport}`[];
@@ -27,6 +27,8 @@ export interface Workload {
 
 export interface Outcome {
   readonly returned: unknown;
+  /** The xids of the replies that answer no request. */
+  readonly unaskedReplies: readonly number[];
   readonly clients: Readonly<Record<string, Observation>>;
 }
 
@@ -37,6 +39,8 @@ export interface SceneOptions {
   readonly library: Library;
   /** The znode below which the workload works. It must be the same on both sides. */
   readonly root: string;
+  /** With it, every client has a link, which matches the replies with the requests. It needs plaintext. */
+  readonly matchesReplies?: boolean;
   /** With it, every client has a link, and repeats the requests that it loses. */
   readonly election?: Election;
 }
@@ -74,14 +78,23 @@ export class Scene {
     this.member = options.member;
   }
 
+  /** Lists the libraries that have been built, and that support the transport. */
+  listLibraries(): Library[] {
+    return listLibraries(this.servers.transport).filter((each) => this.#options.commands[each].length > 0);
+  }
+
   async connect(name: string, options: ClientOptions = {}): Promise<Client> {
-    if (this.#options.election) return this.connectThroughLink(name, options);
+    if (this.#options.election || this.#options.matchesReplies) return this.connectThroughLink(name, options);
     const { host, port } = this.servers.getEndpoint(this.member);
     return this.#start(name, `${host}:${port}`, options);
   }
 
   async connectThroughLink(name: string, options: ClientOptions & Partial<LinkSettings> = {}) {
-    const link = await createLink(() => this.servers.getEndpoint(this.member), options);
+    const link = await createLink(
+      () => this.servers.getEndpoint(this.member),
+      options,
+      this.#options.matchesReplies,
+    );
     this.links.push(link);
     return Object.assign(await this.#start(name, link.address, options), { link });
   }
@@ -155,7 +168,11 @@ export const listFailures = ({ clients }: Outcome): string[] =>
 export async function runWorkload(workload: Workload, options: SceneOptions) {
   const scene = new Scene(options);
   try {
-    const outcome: Outcome = { returned: await workload.run(scene), clients: await scene.finish() };
+    const outcome: Outcome = {
+      returned: await workload.run(scene),
+      clients: await scene.finish(),
+      unaskedReplies: scene.links.flatMap((link) => link.unaskedReplies),
+    };
     if (!options.election) await scene.deleteLargeZnodes();
     return { outcome, durationMs: scene.durationMs };
   } catch (cause) {

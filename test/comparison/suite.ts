@@ -46,7 +46,7 @@ const directory = mkdtempSync(join(tmpdir(), 'zk-clients-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Starts both sides for the tests of the current suite. */
-export function useSides(transport: Transport, options: ServerOptions = {}) {
+export function useSides(transport: Transport, isComplete: boolean, options: ServerOptions = {}) {
   // The C2 compiler costs more than it saves, except that it has the fast ciphers.
   const jvmFlags = `${transport === 'NIO' ? '-XX:TieredStopAtLevel=1' : ''} ${options.jvmFlags ?? ''}`;
   const sides: Servers[] = [];
@@ -56,7 +56,7 @@ export function useSides(transport: Transport, options: ServerOptions = {}) {
       javaHome: getTestJavaHome(),
       program: join(import.meta.dirname, '../../bin/zk-entrypoint'),
     };
-    clients ??= buildClients(programs.javaHome, directory);
+    clients ??= buildClients(programs.javaHome, directory, isComplete);
     await clients;
     await settle(
       SIDES.map(
@@ -80,7 +80,16 @@ export function useSides(transport: Transport, options: ServerOptions = {}) {
     const root = `/workload-${rootCount++}`;
     const [ours, plain] = await onBothSides(async (servers, commands) => {
       const member = await servers.findMember(role);
-      return (await runWorkload(workload, { commands, servers, member, library, root })).outcome;
+      return (
+        await runWorkload(workload, {
+          commands,
+          servers,
+          member,
+          library,
+          root,
+          matchesReplies: isComplete && servers.transport === 'NIO',
+        })
+      ).outcome;
     });
     expectSameOutcome(workload, ours, plain);
   }
@@ -94,9 +103,13 @@ export function expectSameOutcome(
   plain: Outcome,
 ): void {
   const failures = listFailures(plain);
-  expect({ returned: plain.returned, failures }, `plain ZooKeeper, when ${title}`).toEqual({
+  expect(
+    { returned: plain.returned, failures, unaskedReplies: plain.unaskedReplies },
+    `plain ZooKeeper, when ${title}`,
+  ).toEqual({
     returned: expected,
     failures: [],
+    unaskedReplies: [],
   });
   expect(ours, `zk-entrypoint, when ${title}`).toEqual({ ...plain, returned: difference?.ours ?? expected });
 }

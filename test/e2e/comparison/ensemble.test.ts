@@ -20,7 +20,7 @@ const WORKLOADS = [...APPLICATIONS, ...LIMITS].filter(({ servers }) => servers =
 const name = ({ workload, library, role }: Case) => `${workload.title} (${library}, ${role})`;
 
 describeComparison.each(TRANSPORTS)('%s', (transport) => {
-  const { compare, onBothSides } = useSides(transport);
+  const { compare, onBothSides } = useSides(transport, isLongTestRun);
   const cases = listCases(WORKLOADS, transport, isLongTestRun);
 
   describe.concurrent('side by side', () => {
@@ -31,7 +31,8 @@ describeComparison.each(TRANSPORTS)('%s', (transport) => {
 
   if (isLongTestRun || transport === 'NIO')
     it('all applications work through an election, and the members have the same data afterwards', async () => {
-      const libraries = listLibraries(transport);
+      // The Node.js and Rust clients take no part.
+      const libraries = listLibraries(transport).slice(0, 4);
       const mix = APPLICATIONS.map((workload, index) => {
         const choices = libraries.filter((library) => workload.libraries?.includes(library) ?? true);
         return { workload, library: choices[index % choices.length] as Library };
