@@ -63,6 +63,7 @@ export function createPlainZooKeeperLaunch(): Launcher {
 /** Test JVMs run for only a few seconds, so the C2 compiler and parallel GC threads would only slow their startup. */
 const FAST_STARTUP_FLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
 
+/** For tests that must know every transaction. Otherwise, each supervisor opens a session soon after its start. */
 export const STATIC_MEMBERSHIP = { ZK_MEMBERSHIP: 'static' };
 export const NO_QUORUM_PASSWORD = { ZK_QUORUM_USER: '', ZK_QUORUM_PASSWORD: '' };
 /** What the image does without the chart, and what plain ZooKeeper can join. */

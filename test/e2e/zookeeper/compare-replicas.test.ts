@@ -32,6 +32,7 @@ import {
   fetchMemberFindingCodes,
   getTestZooKeeperVersion,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -99,8 +100,10 @@ async function fetchText({ host, healthPort }: LocalMember, path: string): Promi
 
 describe('the comparison of the replicas', () => {
   it('names a member that lacks znodes, until it has been given the data of the majority', async () => {
-    const ensemble = await startWithOddMember(40, (session, index) =>
-      index === 0 ? createZnode('wrong')(session, index) : session.set('/n0', 'wrong'),
+    const ensemble = await startWithOddMember(
+      40,
+      (session, index) => (index === 0 ? createZnode('wrong')(session, index) : session.set('/n0', 'wrong')),
+      STATIC_MEMBERSHIP,
     );
     const [odd, second, third] = ensemble.members;
     const oddMemberNamed = { exitCode: 1, data: { result: 'different', odd: [odd.host] } };

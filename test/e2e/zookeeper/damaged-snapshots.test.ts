@@ -20,6 +20,7 @@ import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForServingMembers,
   waitForTimeline,
@@ -132,6 +133,7 @@ it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate')).each(CASES)(
     ];
     const { member, current, outdated } = await ORIGINS[origin](
       createEntrypointLaunch({
+        ...STATIC_MEMBERSHIP,
         ZK_EXTRA_CONFIG: keys.join('\n'),
         ...(libraries && { LD_LIBRARY_PATH: `${libraries}:${libraries}/jni` }),
       }),

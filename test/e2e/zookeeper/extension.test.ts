@@ -24,6 +24,7 @@ import {
   getTestZooKeeperHome,
   getTestZooKeeperVersion,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -166,7 +167,10 @@ describe.runIf(isSupported)('a leader that writes no snapshot', () => {
     ['its snapshots', 'data', 'snapshot.'],
     ['its transaction logs', 'datalog', 'log.'],
   ])('writes one after all if %s have been deleted', async (_what, directoryName, prefix) => {
-    const launch = createEntrypointLaunch({ SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0' });
+    const launch = createEntrypointLaunch({
+      ...STATIC_MEMBERSHIP,
+      SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0',
+    });
     const ensemble = await startMembers({ size: 2, launch });
     onTestFinished(() => ensemble.close());
     const [first, second] = ensemble.members;

@@ -18,6 +18,7 @@ import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -136,6 +137,7 @@ describe.runIf(hasExtension)('a snapshot that is due', () => {
 
 describe.runIf(hasExtension)('a new leader with a long log', () => {
   const LONG_LOG = {
+    ...STATIC_MEMBERSHIP,
     ZK_TICK_TIME: '2000',
     SERVER_JVMFLAGS: properties({ 'zkentrypoint.smallDataBytes': 0, 'zkentrypoint.shortLogCount': 0 }),
   };

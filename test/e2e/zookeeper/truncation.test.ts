@@ -22,12 +22,20 @@ import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,
   restartMemberAndWait,
+  STATIC_MEMBERSHIP,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 import { LATEST_RELEASE } from '../../support/releases.ts';
 
-/** The expiry of a session would be a write, after which the leader sends a snapshot instead of a TRUNC. */
-const LONG_SESSIONS = { ZK_MIN_SESSION_TIMEOUT: '600000', ZK_MAX_SESSION_TIMEOUT: '600000' };
+/**
+ * After any write, the leader sends a snapshot instead of a TRUNC. The expiry of a session would be one, and so would the
+ * session in which a supervisor checks the membership.
+ */
+const NO_WRITES = {
+  ...STATIC_MEMBERSHIP,
+  ZK_MIN_SESSION_TIMEOUT: '600000',
+  ZK_MAX_SESSION_TIMEOUT: '600000',
+};
 
 function listSnapshotsWithDiscardedWrite(member: LocalMember): string[] {
   return listMemberSnapshots(member).filter(
@@ -45,7 +53,7 @@ function listKeptCopies({ directory }: LocalMember): string[] {
 
 /** Ends with the old leader cut off, and the other two serving without its last write. */
 async function discardWriteOfReelectedLeader(variables: Record<string, string> = {}) {
-  const ensemble = await startNetworkedMembers(3, createEntrypointLaunch({ ...LONG_SESSIONS, ...variables }));
+  const ensemble = await startNetworkedMembers(3, createEntrypointLaunch({ ...NO_WRITES, ...variables }));
   onTestFinished(() => ensemble.close());
   const old = await ensemble.leader();
   const [first, second] = ensemble.members.filter((member) => member !== old) as [LocalMember, LocalMember];
@@ -100,7 +108,7 @@ describe.skipIf(lacksPacketFilter || !hasDeadNodeWatch)('a former leader with a 
 
     await stop(old);
     expect(await old.run(['check'])).toMatchObject({ exitCode: 0 });
-    const earlierLaunch = createEarlierEntrypointLaunch(LATEST_RELEASE, LONG_SESSIONS);
+    const earlierLaunch = createEarlierEntrypointLaunch(LATEST_RELEASE, NO_WRITES);
     old.start({
       launch(spec) {
         const { file, args, env } = earlierLaunch(spec);
