@@ -35,9 +35,9 @@ export interface JvmExitContext {
 const ROUNDING_STEP_BYTES = 64 * MIB;
 /**
  * The heap size that the data needs, as a multiple of the snapshot size. The data tree takes about three times the
- * snapshot size, and sending a snapshot to a follower takes one more copy.
+ * snapshot size, and the rest is for requests in progress and syncing members.
  */
-const HEAP_TO_SNAPSHOT_RATIO = 4;
+const HEAP_TO_SNAPSHOT_RATIO = 5;
 /**
  * When it is unknown how much memory is missing, the advice is to multiply the heap size or the memory limit by this
  * factor.

@@ -118,7 +118,7 @@ it.each<[string, Parameters<typeof adviseAfterOomKill>[0], string]>([
 );
 
 it.each<[string, Parameters<typeof adviseAfterHeapExhaustion>[0], string]>([
-  ['a known snapshot size', sizes(256, 106, 100), '448m 640Mi'],
+  ['a known snapshot size', sizes(256, 106, 100), '512m 704Mi'],
   ['a sufficient memory limit', sizes(2_048, 128), '192m'],
   ['unknown sizes', {}, ''],
 ])(

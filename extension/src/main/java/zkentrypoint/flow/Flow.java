@@ -100,9 +100,9 @@ public final class Flow {
                 return false;
             }
             if (nextCost == null) {
-                long growthBytes = RequestCost.isMultiRead(next) ? ledger.getMaxGrowthBytes(next.limit()) : 0;
-                if (ledger.waitsForWrites(growthBytes)) return true;
-                nextCost = RequestCost.of(next, transport, growthBytes);
+                RequestCost cost = RequestCost.of(next, transport, ledger.writes.getBytes() / RequestCost.WRITE_COPIES);
+                if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(cost.replyBytes())) return true;
+                nextCost = cost;
             }
             if (!ledger.admit(next.getInt(0), nextCost.replyBytes(), nextCost.writeBytes())) return true;
             submit(next, nextCost);

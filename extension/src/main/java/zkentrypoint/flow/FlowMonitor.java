@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.heap.Heap;
 import zkentrypoint.support.Daemons;
+import zkentrypoint.support.Nullable;
 
 /**
  * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, and takes memory
@@ -34,7 +35,7 @@ public final class FlowMonitor {
     private static final int REPORTED_DELAY_MS = 500;
 
     private static final int REPORT_PERIOD_MS = 60_000;
-    /** ZooKeeper is assumed to have finished the requests of a closed connection after this time. */
+    /** ZooKeeper has finished the requests of a closed connection once it has gone on with others for this long. */
     private static final int CLOSED_MS = 500;
 
     private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
@@ -58,6 +59,7 @@ public final class FlowMonitor {
         private long notReadingMs;
         private long notSendingMs;
         private int closedMs;
+        private long zxid;
     }
 
     private FlowMonitor() {}
@@ -99,7 +101,7 @@ public final class FlowMonitor {
     private static void check(Flow flow) {
         Notes notes = flow.notes;
         if (flow.isClosed()) {
-            notes.closedMs += STEP_MS;
+            if (!isStuck(flow.transport.getServer(), notes)) notes.closedMs += STEP_MS;
             if (notes.closedMs < CLOSED_MS && flow.ledger.hasRequests()) return;
             flow.ledger.releaseWrites();
             FLOWS.remove(flow);
@@ -120,6 +122,14 @@ public final class FlowMonitor {
         checkDelay(flow);
         // Netty closes the connection of an ended session only after its replies, for which it would wait forever.
         if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) flow.abort();
+    }
+
+    /** Checks whether the server has requests, and has committed nothing since the last call. */
+    private static boolean isStuck(@Nullable ZooKeeperServer server, Notes notes) {
+        if (server == null || !server.isRunning()) return false;
+        long earlierZxid = notes.zxid;
+        notes.zxid = server.getLastProcessedZxid();
+        return notes.zxid == earlierZxid && server.getInProcess() > 0;
     }
 
     private static void touch(Transport transport) {

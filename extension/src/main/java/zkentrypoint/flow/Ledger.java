@@ -22,8 +22,6 @@ final class Ledger {
     private static final long GROWN_ZNODE_BYTES = 1 << 20;
 
     private static final int MIN_READS = 16;
-    /** An operation of a multi-read: its header, the path "/" and a flag. */
-    private static final int MIN_OPERATION_BYTES = 15;
 
     final Budget.Account upload;
     final Budget.Account replies;
@@ -86,16 +84,10 @@ final class Ledger {
         return true;
     }
 
-    /** Returns the most that the writes in progress can add to the reply of a multi-read, which may name one znode often. */
-    long getMaxGrowthBytes(int multiReadLength) {
-        return multiReadLength / MIN_OPERATION_BYTES * (writes.getBytes() / RequestCost.WRITE_COPIES);
-    }
-
-    /** Returns true, and resumes the connection later, if there is no room for a reply that grows by so much. */
-    synchronized boolean waitsForWrites(long growthBytes) {
-        boolean mustWait = growthBytes > 0
-                && inProgress.size() > reads
-                && RequestCost.REPLY_COPIES * growthBytes > replyBudget.getFreeBytes();
+    /** Returns true, and resumes the connection later, if a reply that the writes in progress can enlarge has no room. */
+    synchronized boolean waitsForWrites(long replyBytes) {
+        boolean mustWait =
+                inProgress.size() > reads && replyBytes > Math.max(Budget.ALLOWANCE_BYTES, replyBudget.getFreeBytes());
         resumesOnReply |= mustWait;
         return mustWait;
     }

@@ -3,6 +3,8 @@ package zkentrypoint.flow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.Record;
@@ -33,15 +35,16 @@ record RequestCost(
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
     static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
-    static final int REPLY_COPIES = 3;
+    private static final int REPLY_COPIES = 3;
 
     private static final int TYPE_OFFSET = Integer.BYTES;
     private static final int BODY_OFFSET = 2 * Integer.BYTES;
 
-    /** The request fills its buffer, whose position does not matter. A read reserves {@code growthBytes} in addition. */
-    static RequestCost of(ByteBuffer request, Transport transport, long growthBytes) {
+    /** The request fills its buffer, whose position does not matter. The writes ahead of it have {@code writtenBytes}. */
+    static RequestCost of(ByteBuffer request, Transport transport, long writtenBytes) {
         try {
-            return isRead(request) ? ofRead(request, transport, growthBytes) : ofWrite(request, transport);
+            if (isMultiRead(request)) return ofMultiRead(request, transport, writtenBytes);
+            return isRead(request) ? ofRead(request, transport) : ofWrite(request, transport);
         } catch (IOException | RuntimeException malformed) {
             // ZooKeeper answers it with an error.
             return ofWrite(request.limit(), null);
@@ -77,39 +80,44 @@ record RequestCost(
         return request.getInt(TYPE_OFFSET) == OpCode.multiRead;
     }
 
-    private static RequestCost ofRead(ByteBuffer request, Transport transport, long growthBytes) throws IOException {
-        // A client can split a multi-read, but not a listing, which is refused only if two copies cannot fit.
-        long maxLength =
-                isMultiRead(request) ? Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1) : Heap.OF_JVM.getFreeBytes() / 2;
-        // A member whose heap is full still serves every znode that it has accepted.
-        maxLength = Math.max(BinaryInputArchive.maxBuffer, maxLength);
-        long length = estimateReply(request, transport, maxLength);
-        if (length > maxLength)
-            return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
-        return new RequestCost(request.limit() + growthBytes + REPLY_COPIES * ArraySize.of(length), 0, null);
-    }
-
-    private static long estimateReply(ByteBuffer request, Transport transport, long maxLength) throws IOException {
+    private static RequestCost ofRead(ByteBuffer request, Transport transport) throws IOException {
         ZKDatabase database = Objects.requireNonNull(transport.getServer()).getZKDatabase();
         int type = request.getInt(TYPE_OFFSET);
-        switch (type) {
-            case OpCode.getData, OpCode.getChildren, OpCode.getChildren2:
-                // All three consist of a path and a flag.
-                return measureZnode(
+        long length = switch (type) {
+            // All three consist of a path and a flag.
+            case OpCode.getData, OpCode.getChildren, OpCode.getChildren2 ->
+                measureZnode(
                         database, type, parse(request, new GetDataRequest()).getPath());
-            case OpCode.getEphemerals:
-                return measureStrings(
-                        database.getEphemerals(transport.getConnection().getSessionId()));
-            case OpCode.multiRead:
-                long bytes = 0;
-                for (Op read : parse(request, new MultiOperationRecord())) {
-                    bytes += measureZnode(database, read.getType(), read.getPath());
-                    if (bytes > maxLength) break;
-                }
-                return bytes;
-            default:
-                return 0;
+            case OpCode.getEphemerals ->
+                measureStrings(database.getEphemerals(transport.getConnection().getSessionId()));
+            default -> 0;
+        };
+        // A client cannot split a listing, so it is refused only if the reply and ZooKeeper's buffer cannot fit.
+        return ofReply(
+                request, length, 0, length + 2 * Long.highestOneBit(length) <= Heap.OF_JVM.replies.getSpareBytes());
+    }
+
+    /** Each byte of the writes ahead can appear in the reply as often as the multi-read repeats a path. */
+    private static RequestCost ofMultiRead(ByteBuffer request, Transport transport, long writtenBytes)
+            throws IOException {
+        ZKDatabase database = Objects.requireNonNull(transport.getServer()).getZKDatabase();
+        long maxLength = Heap.OF_JVM.getRoomBytes() / (REPLY_COPIES + 1);
+        Map<String, Integer> counts = new HashMap<>();
+        long length = 0;
+        int repeats = 0;
+        for (Op read : parse(request, new MultiOperationRecord())) {
+            repeats = Math.max(repeats, counts.merge(read.getPath(), 1, Integer::sum));
+            length += measureZnode(database, read.getType(), read.getPath());
+            if (length > Math.max(maxLength, BinaryInputArchive.maxBuffer)) break;
         }
+        return ofReply(request, length, repeats * writtenBytes, length <= maxLength);
+    }
+
+    private static RequestCost ofReply(ByteBuffer request, long length, long growthBytes, boolean fits) {
+        // A member whose heap is full still serves every znode that it has accepted.
+        if (!fits && length > BinaryInputArchive.maxBuffer)
+            return ofRefusal("its reply of at least " + (length >> 20) + " MiB would exhaust the heap", 0);
+        return new RequestCost(request.limit() + REPLY_COPIES * ArraySize.of(length + growthBytes), 0, null);
     }
 
     private static long measureZnode(ZKDatabase database, int type, String path) {

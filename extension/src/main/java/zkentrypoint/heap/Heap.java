@@ -55,11 +55,6 @@ public final class Heap {
         return getRoomBytes() == minRoomBytes;
     }
 
-    /** Returns all that the data leaves, including the part for the garbage collector. */
-    public long getFreeBytes() {
-        return 2 * minRoomBytes + Math.max(0, usableBytes - dataBytes.getAsLong());
-    }
-
     List<Share> listShares() {
         return List.copyOf(shares);
     }
@@ -89,18 +84,27 @@ public final class Heap {
             return (long) (fraction * getRoomBytes());
         }
 
+        /** Returns all that the data and the other shares leave, including the part for the garbage collector. */
+        public long getSpareBytes() {
+            return 2 * minRoomBytes + Math.max(0, usableBytes - dataBytes.getAsLong()) - measureOthers();
+        }
+
         /** Returns the size at which this share would exhaust the heap. The largest listing stays below it. */
         public long getOverflowBytes() {
             return Math.max(
-                    getFreeBytes() / 2 + minRoomBytes / 2, Math.min(getRoomBytes(), getLeftBytes() + minRoomBytes));
+                    (getSpareBytes() + minRoomBytes) / 2, Math.min(getRoomBytes(), getLeftBytes() + minRoomBytes));
         }
 
         private long getLeftBytes() {
-            long bytes = getRoomBytes();
+            return Math.max(minRoomBytes, getRoomBytes() - measureOthers());
+        }
+
+        private long measureOthers() {
+            long bytes = 0;
             for (Share other : shares) {
-                if (other != this) bytes -= other.usedBytes.getAsLong();
+                if (other != this) bytes += other.usedBytes.getAsLong();
             }
-            return Math.max(minRoomBytes, bytes);
+            return bytes;
         }
     }
 }

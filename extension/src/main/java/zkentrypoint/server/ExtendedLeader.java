@@ -108,7 +108,12 @@ final class ExtendedLeader extends Leader implements Member.Leadership {
     /** The last step of a LearnerHandler before it syncs its learner, and the first that knows the learner's zxid. */
     @Override
     public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
-        super.waitForEpochAck(id, learner);
+        if (id == peer.getServerId()) peer.epochWaiter = Thread.currentThread();
+        try {
+            super.waitForEpochAck(id, learner);
+        } finally {
+            if (id == peer.getServerId()) peer.epochWaiter = null;
+        }
         // The leader's own thread calls this method too.
         if (!(Thread.currentThread() instanceof LearnerHandler handler)) return;
         Ping.listenToLearner(handler, server.lease.addLearner(id, new Connection(handler)));

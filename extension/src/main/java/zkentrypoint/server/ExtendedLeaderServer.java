@@ -109,7 +109,8 @@ final class ExtendedLeaderServer extends LeaderZooKeeperServer implements Sessio
     }
 
     private BooleanSupplier getHold(Request request) {
-        boolean isWrite = request.isQuorum();
+        boolean isWrite =
+                request.isQuorum() && request.type != OpCode.createSession && request.type != OpCode.closeSession;
         return isWrite && getLeader() instanceof ExtendedLeader leader ? leader.pacer.getHold() : () -> false;
     }
 

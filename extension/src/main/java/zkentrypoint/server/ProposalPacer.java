@@ -62,6 +62,8 @@ final class ProposalPacer {
         // At this rate, a learner that reads nothing fills its share when its timeout has passed.
         double part = (PACKET_OVERHEAD_BYTES + bytes) / (peer.heap.learnerQueue.getLimitBytes() / 2.0);
         nextWriteMs = timeoutMs == 0 ? 0 : Math.max(nextWriteMs, peer.nowMs()) + part * timeoutMs;
+        // A follower answers a client's pings only after its write, and the shortest session lasts for two ticks.
+        nextWriteMs = Math.min(nextWriteMs, peer.nowMs() + peer.getTickTime() / 2.0);
         if (hold.get() || (timeoutMs == 0 && !log.isFull())) return;
         hold = new AtomicBoolean(true);
         Daemons.start("ProposalPacer", this::holdWrites);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -145,19 +146,44 @@ class FlowTest {
                 .toList());
         RawClient client = connect(60_000);
         volume.acquire();
-        for (int xid = 1; xid <= 50; xid += 2) {
-            client.send(xid, OpCode.setData, new SetDataRequest("/written", new byte[2_000], -1));
+        for (int xid = 1; xid <= 100; xid += 2) {
+            client.send(xid, OpCode.setData, new SetDataRequest("/written", new byte[20_000], -1));
             client.send(xid + 1, OpCode.multiRead, reads);
         }
-        waitUntil("all are in progress", () -> server.getInProcess() == 50);
+        waitUntil("all are in progress", () -> server.getInProcess() == 100);
         volume.release();
-        for (int xid = 1; xid <= 50; xid++) assertEquals(0, client.read().getErr());
+        for (int xid = 1; xid <= 100; xid++) assertEquals(0, client.read().getErr());
+    }
+
+    @Test
+    void aMultiReadIsSizedAfterAWriteThatCouldMakeItsReplyExhaustTheHeap() throws Exception {
+        create("/written", 0);
+        RawClient client = connect(60_000);
+        volume.acquire();
+        client.send(1, OpCode.setData, new SetDataRequest("/written", new byte[1_000_000], -1));
+        client.send(2, OpCode.multiRead, new MultiOperationRecord(Collections.nCopies(100, Op.getData("/written"))));
+        Thread.sleep(500);
+        volume.release();
+        assertEquals(0, client.read().getErr());
+        assertEquals(KeeperException.Code.BADARGUMENTS.intValue(), client.read().getErr());
+    }
+
+    @Test
+    void theWriteOfAClientThatHasLeftCountsUntilItIsDone() throws Exception {
+        create("/written", 0);
+        RawClient client = connect(60_000);
+        volume.acquire();
+        client.send(1, OpCode.setData, new SetDataRequest("/written", new byte[100_000], -1));
+        waitUntil("it is in progress", () -> server.getInProcess() == 1);
+        client.socket.close();
+        Thread.sleep(1_500);
+        assertTrue(Flow.WRITES.getTotalBytes() > 0);
     }
 
     @ParameterizedTest
-    @CsvSource({"20000, OK", "25000, BADARGUMENTS"})
-    void aNearlyFullMemberListsAQueueUnlessTwoCopiesExceedItsFreeHeap(int count, KeeperException.Code expected)
-            throws Exception {
+    @CsvSource({"16000, OK", "20000, BADARGUMENTS"})
+    void aNearlyFullMemberListsAQueueUnlessTheReplyAndItsBufferExceedTheFreeHeap(
+            int count, KeeperException.Code expected) throws Exception {
         Heap.OF_JVM.trackData(() -> 210 * MIB);
         create("/queue", 0);
         String prefix = "/queue/" + "x".repeat(1_000);

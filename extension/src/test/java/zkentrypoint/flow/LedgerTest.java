@@ -42,7 +42,7 @@ class LedgerTest {
     void aMultiReadDoesNotWaitForSmallWrites() {
         Ledger ledger = open(() -> {});
         for (int xid = 1; xid <= 100; xid++) assertTrue(ledger.admit(xid, 0, 2_000));
-        assertFalse(ledger.waitsForWrites(ledger.getMaxGrowthBytes(3_000)));
+        assertFalse(ledger.waitsForWrites(MIB));
     }
 
     @Test
@@ -50,10 +50,10 @@ class LedgerTest {
         AtomicBoolean isResumed = new AtomicBoolean();
         Ledger ledger = open(() -> isResumed.set(true));
         ledger.admit(1, 0, MIB);
-        assertTrue(ledger.waitsForWrites(ledger.getMaxGrowthBytes(3_000)));
+        assertTrue(ledger.waitsForWrites(100 * MIB));
         ledger.recordQueued(1, 100, null);
         assertTrue(isResumed.get());
-        assertFalse(ledger.waitsForWrites(ledger.getMaxGrowthBytes(3_000)));
+        assertFalse(ledger.waitsForWrites(100 * MIB));
     }
 
     @Test

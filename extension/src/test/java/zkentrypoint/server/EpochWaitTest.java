@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import org.apache.zookeeper.server.quorum.StateSummary;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +30,10 @@ class EpochWaitTest {
     @Test
     void aRaisedInitLimitDoesNotProlongTheWait() {
         peer.setConnectToLearnerMasterLimit(10);
-        assertTimeoutPreemptively(
-                Duration.ofSeconds(20),
-                () -> assertThrows(InterruptedException.class, () -> peer.leader.getEpochToPropose(1, 0)));
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            assertThrows(InterruptedException.class, () -> peer.leader.getEpochToPropose(1, 0));
+            assertThrows(InterruptedException.class, () -> peer.leader.waitForEpochAck(1, new StateSummary(-1, 0)));
+        });
         assertEquals(INIT_LIMIT, peer.getInitLimit());
     }
 

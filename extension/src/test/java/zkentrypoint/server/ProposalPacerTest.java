@@ -118,7 +118,9 @@ class ProposalPacerTest {
     }
 
     private void waitForProposalAfter(long zxid) throws InterruptedException {
-        while (server.getZxid() == zxid) Thread.sleep(10);
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            while (server.getZxid() == zxid) Thread.sleep(10);
+        });
     }
 
     @Test
@@ -170,16 +172,24 @@ class ProposalPacerTest {
     }
 
     @Test
-    void slowedWritesContinueAtARateThatLastsForInitLimit() throws Exception {
+    void slowedWritesContinueAfterHalfATick() throws Exception {
         heap.trackData(() -> 104 * MIB);
         peer.setInitLimit(200);
         var learner = new ScriptedHandler(leader, 2, false);
         proposeAndFlush(16);
         long zxid = server.getZxid();
-        nowMs = 60_000;
+        nowMs = 999;
         assertFalse(submitWriteAndRead());
-        nowMs = 120_000;
+        nowMs = 1_000;
         waitForProposalAfter(zxid);
         assertFalse(learner.getSocket().isClosed());
+    }
+
+    @Test
+    void aSessionCanEndWhileWritesAreHeld() throws Exception {
+        heap.trackData(() -> 104 * MIB);
+        propose(50);
+        submit(READER, 1, OpCode.closeSession, new ExistsRequest());
+        waitForProposalAfter(50);
     }
 }
