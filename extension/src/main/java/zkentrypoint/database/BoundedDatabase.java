@@ -29,6 +29,7 @@ public class BoundedDatabase extends ZKDatabase {
     /** Earlier versions also keep each transaction in its serialized form. */
     private static final int COPIES = IS_BEFORE_3_9_4 ? 2 : 1;
 
+    public final CommitLock commits = new CommitLock();
     final HeapBudget budget;
     /** One entry for each proposal in the commit log, because a proposal has different accessors in each version. */
     private final Queue<SizedTransaction> entries = new ArrayDeque<>();
@@ -78,8 +79,8 @@ public class BoundedDatabase extends ZKDatabase {
 
     @Override
     public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
-        return super.processTxn(
-                header, TransactionLimit.completeSessionEnd(txn, header.getClientId(), dataTree), digest);
+        Record complete = TransactionLimit.completeSessionEnd(txn, header.getClientId(), dataTree);
+        return commits.apply(() -> super.processTxn(header, complete, digest));
     }
 
     /** A sync holds the read lock for as long as it uses the commit log (LearnerHandler.syncFollower). */

@@ -23,6 +23,8 @@ public final class Flow {
     private static final int READ_AHEAD_BYTES = 4 << 10;
     /** Once a client has left, Netty's epoll transport reads all that it has sent, whether or not that is wanted. */
     private static final int MAX_UNWANTED_BYTES = 128 << 10;
+    /** A larger reply would delay the other connections of the thread that makes it. */
+    private static final int MAX_DIRECT_REPLY_BYTES = RequestCost.REPLY_COPIES * Transport.SLICE_BYTES;
 
     final Transport transport;
     final Ledger ledger;
@@ -37,6 +39,10 @@ public final class Flow {
     private @Nullable RequestCost nextCost;
 
     private int unwantedBytes;
+    private boolean hasSubmittedRead;
+    /** Set while ZooKeeper gets a request with a small reply, if the connection has no other. */
+    private volatile boolean isSubmittingLoneRequest;
+
     private volatile boolean wantsBytes = true;
     private volatile boolean isHoldingRequests;
     private volatile boolean isClosed;
@@ -104,8 +110,14 @@ public final class Flow {
                 if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(cost.replyBytes())) return true;
                 nextCost = cost;
             }
+            boolean isAlone = input.size() == 0 && !ledger.hasRequests();
             if (!ledger.admit(next.getInt(0), nextCost.replyBytes(), nextCost.writeBytes())) return true;
-            submit(next, nextCost);
+            isSubmittingLoneRequest = isAlone && nextCost.replyBytes() <= MAX_DIRECT_REPLY_BYTES;
+            try {
+                submit(next, nextCost);
+            } finally {
+                isSubmittingLoneRequest = false;
+            }
         }
         return false;
     }
@@ -143,6 +155,21 @@ public final class Flow {
 
     public boolean wantsBytes() {
         return wantsBytes;
+    }
+
+    /**
+     * Checks whether the read that is being submitted may be answered in this thread. The first one may not, because it
+     * must wait for what the session has sent through an earlier connection.
+     */
+    public boolean mayAnswerRead() {
+        boolean isFirst = !hasSubmittedRead;
+        hasSubmittedRead = true;
+        return isSubmittingLoneRequest && !isFirst;
+    }
+
+    /** A reply that is made meanwhile is sent afterwards, so that no commit waits for the socket. */
+    public boolean isSubmittingLoneRequest() {
+        return isSubmittingLoneRequest;
     }
 
     /** Checks whether more replies will follow soon. */

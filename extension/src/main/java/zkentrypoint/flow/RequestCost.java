@@ -35,7 +35,7 @@ record RequestCost(
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
     static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
-    private static final int REPLY_COPIES = 3;
+    static final int REPLY_COPIES = 3;
 
     private static final int TYPE_OFFSET = Integer.BYTES;
     private static final int BODY_OFFSET = 2 * Integer.BYTES;

@@ -19,7 +19,7 @@ public final class FewerThreads {
     }
 
     /** Such a provider may wait for another service, and without workers, all clients would wait with it. */
-    private static boolean hasCustomAuthProvider() {
+    public static boolean hasCustomAuthProvider() {
         for (String key : System.getProperties().stringPropertyNames()) {
             boolean isProvider = key.startsWith("zookeeper.authProvider.");
             if (isProvider && !System.getProperty(key).startsWith("org.apache.zookeeper.")) return true;

@@ -12,6 +12,7 @@ import org.apache.jute.InputArchive;
 import org.apache.zookeeper.server.ConnectionBean;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.NodeHashMap;
+import org.apache.zookeeper.server.RequestThrottler;
 import org.apache.zookeeper.server.ResponseCache;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -46,6 +47,8 @@ public final class ZooKeeperInternals {
     private static final String DATA_CACHE = "readResponseCache";
 
     private static final String CHILDREN_CACHE = "getChildrenResponseCache";
+    /** Where a ZooKeeperServer passes each request first. */
+    private static final String THROTTLER = "requestThrottler";
     /** The paths of the znodes that ZooKeeper deletes by itself, in DataTree. */
     private static final String EPHEMERALS = "ephemerals";
 
@@ -67,6 +70,7 @@ public final class ZooKeeperInternals {
         LearnerHandler.class.getDeclaredField(HANDLER_QUEUE_SIZE);
         ZooKeeperServer.class.getDeclaredField(DATA_CACHE);
         ZooKeeperServer.class.getDeclaredField(CHILDREN_CACHE);
+        ZooKeeperServer.class.getDeclaredField(THROTTLER);
         DataTree.class.getDeclaredField(EPHEMERALS);
         DataTree.class.getDeclaredField(CONTAINERS);
         DataTree.class.getDeclaredField(TTLS);
@@ -106,6 +110,14 @@ public final class ZooKeeperInternals {
     public static void setResponseCaches(ZooKeeperServer server, ResponseCache data, ResponseCache children) {
         writeChecked(ZooKeeperServer.class, DATA_CACHE, server, data);
         writeChecked(ZooKeeperServer.class, CHILDREN_CACHE, server, children);
+    }
+
+    public static RequestThrottler getThrottler(ZooKeeperServer server) {
+        return (RequestThrottler) readChecked(ZooKeeperServer.class, THROTTLER, server);
+    }
+
+    public static void setThrottler(ZooKeeperServer server, RequestThrottler throttler) {
+        writeChecked(ZooKeeperServer.class, THROTTLER, server, throttler);
     }
 
     // ZooKeeper passes no packet to a method that can be overridden, so Ping and LogBacklog wrap these archives.

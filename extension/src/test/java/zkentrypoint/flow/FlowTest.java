@@ -3,96 +3,26 @@ package zkentrypoint.flow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.GetChildrenRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.apache.zookeeper.server.ExtendedNettyFactory;
-import org.apache.zookeeper.server.ExtendedNioFactory;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZKDatabase;
-import org.apache.zookeeper.server.ZooKeeperServer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import zkentrypoint.heap.Heap;
 
-/** Clients of a real server in this JVM, whose heap has 256 MiB. TLS connections use the Netty classes too. */
-@ParameterizedClass
-@ValueSource(strings = {"NIO", "Netty"})
-class FlowTest {
+/** The heap of this JVM has 256 MiB. */
+class FlowTest extends RealServer {
     private static final int MIB = 1 << 20;
     private static final int PING_XID = -2;
-
-    @Parameter
-    String transport;
-
-    private final List<RawClient> clients = new ArrayList<>();
-    /** The log is flushed only while this has its permit. */
-    private final Semaphore volume = new Semaphore(1);
-
-    private ZooKeeperServer server;
-    private ServerCnxnFactory factory;
-
-    @BeforeEach
-    void start(@TempDir File directory) throws Exception {
-        server = new ZooKeeperServer(directory, directory, 3_000);
-        server.setZKDatabase(new ZKDatabase(server.getTxnLogFactory()) {
-            @Override
-            public void commit() throws IOException {
-                volume.acquireUninterruptibly();
-                volume.release();
-                super.commit();
-            }
-        });
-        factory = transport.equals("NIO") ? new ExtendedNioFactory() : new ExtendedNettyFactory();
-        factory.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        factory.startup(server);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        volume.release();
-        for (RawClient client : clients) client.socket.close();
-        factory.shutdown();
-        Heap.OF_JVM.trackData(() -> 0);
-        waitUntil("nothing has leaked", () -> Flow.REPLIES.getTotalBytes() + Flow.WRITES.getTotalBytes() == 0);
-    }
-
-    private RawClient connect(int timeoutMs) throws IOException {
-        clients.add(new RawClient(factory.getLocalAddress(), timeoutMs));
-        return clients.getLast();
-    }
-
-    private void create(String path, int bytes) throws KeeperException {
-        server.getZKDatabase().getDataTree().createNode(path, new byte[bytes], Ids.OPEN_ACL_UNSAFE, 0, -1, 1, 1);
-    }
-
-    private static void waitUntil(String description, BooleanSupplier condition) throws InterruptedException {
-        for (int step = 0; step < 1_500 && !condition.getAsBoolean(); step++) Thread.sleep(10);
-        assertTrue(condition.getAsBoolean(), description);
-    }
 
     @Test
     void aWaitingClientGetsOneReplyForEachRequestAndPing() throws Exception {

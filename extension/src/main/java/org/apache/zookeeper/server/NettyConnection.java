@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -36,8 +37,16 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
     private volatile NettyServerCnxn connection;
     private Flow flow;
     private boolean isPaused;
+    private boolean hasSubmitted;
     /** Set while ZooKeeper's handler has a request, and so cannot take another. */
     private boolean isSubmitting;
+
+    /** Returns null if the connection has been closed. */
+    static Flow getFlow(ServerCnxn connection) {
+        NettyConnection handler =
+                ((NettyServerCnxn) connection).getChannel().pipeline().get(NettyConnection.class);
+        return handler == null ? null : handler.flow;
+    }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -96,6 +105,8 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
     @Override
     public void submit(ByteBuffer request) {
         ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, request.remaining());
+        if (!hasSubmitted) DirectRequests.install(connection.zkServer);
+        hasSubmitted = true;
         isSubmitting = true;
         passUnlessClosed(length);
         passUnlessClosed(request);
@@ -105,6 +116,25 @@ final class NettyConnection extends ChannelDuplexHandler implements Transport {
     /** ZooKeeper closes the connection if it rejects a request, but 3.8 would still carry out the next one. */
     private void passUnlessClosed(ByteBuffer bytes) {
         if (!connection.isStale()) context.fireChannelRead(Unpooled.wrappedBuffer(bytes));
+    }
+
+    /** Other threads hand their watch events to the event loop as tasks, which a reply made here must not overtake. */
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (defersReplies()) {
+            context.executor().execute(() -> context.writeAndFlush(message, promise));
+        } else {
+            context.write(message, promise);
+        }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        if (!defersReplies()) context.flush();
+    }
+
+    private boolean defersReplies() {
+        return flow != null && flow.isSubmittingLoneRequest();
     }
 
     /** The flow stops reading by itself once ZooKeeper takes no requests, so ZooKeeper's handler must not do that too. */

@@ -36,13 +36,15 @@ final class NioConnection extends NIOServerCnxn implements Transport {
     private final SelectionKey key;
     private final ExtendedNioFactory factory;
     private final SelectorThread selector;
-    private final Flow flow;
+    final Flow flow;
     private final NioReplies replies;
     private final Object inputLock = new Object();
     private final AtomicBoolean isResuming = new AtomicBoolean();
     private final AtomicBoolean isThrottled = new AtomicBoolean();
     /** Set while the greeter has the connection. */
     private volatile boolean isGreeting;
+    /** Guarded by {@link #inputLock}. */
+    private boolean hasSubmitted;
     /** 0 until the client has asked for a session. */
     private volatile int sessionTimeoutMs;
 
@@ -93,7 +95,9 @@ final class NioConnection extends NIOServerCnxn implements Transport {
         }
         closeOnError(() -> {
             if (selected.isWritable()) send();
-            if (selected.isReadable()) read();
+            if (!selected.isReadable()) return;
+            read();
+            if (!replies.isEmpty()) send();
         });
     }
 
@@ -157,6 +161,8 @@ final class NioConnection extends NIOServerCnxn implements Transport {
     public void submit(ByteBuffer request) throws IOException {
         packetReceived(Integer.BYTES + request.remaining());
         if (!isZKServerRunning()) throw new IOException("ZooKeeperServer not running");
+        if (!hasSubmitted) DirectRequests.install(zkServer);
+        hasSubmitted = true;
         incomingBuffer = request;
         readRequest();
         incomingBuffer = null;
