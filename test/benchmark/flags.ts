@@ -73,6 +73,7 @@ const BENCHMARKS_BY_FLAG = {
     'solr',
   ],
   without: ['steady'],
+  cores: ['typical'],
 } as const;
 
 const DEFAULT_ZNODE_COUNTS = ['300000', '3000000'];
@@ -87,6 +88,7 @@ export interface BenchFlags {
   readonly json: boolean;
   readonly znodeCounts: readonly number[];
   readonly rounds: number | undefined;
+  readonly cores: number | undefined;
   readonly variables: Readonly<Record<string, string>>;
   /** The differences from zkServer.sh to remove, one per run. */
   readonly without: readonly DifferenceName[];
@@ -102,6 +104,7 @@ export function parseBenchFlags(args: string[]): BenchFlags {
       output: { type: 'string', default: 'text' },
       znodes: { type: 'string', multiple: true },
       rounds: { type: 'string' },
+      cores: { type: 'string' },
       set: { type: 'string', multiple: true },
       without: { type: 'string', multiple: true },
     },
@@ -121,7 +124,8 @@ export function parseBenchFlags(args: string[]): BenchFlags {
     quick: values.quick,
     json: values.output === 'json',
     znodeCounts: (values.znodes ?? defaultZnodeCounts).map(parseZnodeCount),
-    rounds: values.rounds === undefined ? undefined : parseRounds(values.rounds),
+    rounds: values.rounds === undefined ? undefined : parseCount('rounds', values.rounds),
+    cores: values.cores === undefined ? undefined : parseCount('cores', values.cores),
     variables: Object.fromEntries((values.set ?? []).map(parseVariable)),
     without: (values.without ?? []).flatMap(parseDifferences),
   };
@@ -148,9 +152,9 @@ function parseZnodeCount(text: string): number {
   return Number(text);
 }
 
-function parseRounds(text: string): number {
+function parseCount(flag: string, text: string): number {
   if (!/^[1-9]\d?$/.test(text))
-    throw new Error(`invalid value "${text}" for --rounds: expected an integer from 1 to 99`);
+    throw new Error(`invalid value "${text}" for --${flag}: expected an integer from 1 to 99`);
   return Number(text);
 }
 

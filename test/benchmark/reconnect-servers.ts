@@ -5,8 +5,6 @@ import { launchPlainServer } from './plain-server.ts';
 import type { TlsSetup } from './tls.ts';
 
 const HEAP_MIB = 512;
-/** A pod of the chart has a limit of two cores, even while a busy node gives it only its request. */
-const JVMFLAGS = '-XX:ActiveProcessorCount=2';
 
 export interface Contender {
   readonly name: string;
@@ -15,7 +13,14 @@ export interface Contender {
   readonly client?: TlsSetup['client'];
 }
 
-export function listContenders(setup: Setup, tls: TlsSetup, variables: Readonly<Record<string, string>>) {
+/** A pod of the chart has a limit of two cores, even while a busy node gives it only its request. */
+export function listContenders(
+  setup: Setup,
+  tls: TlsSetup,
+  variables: Readonly<Record<string, string>>,
+  cores = 2,
+) {
+  const JVMFLAGS = `-XX:ActiveProcessorCount=${cores}`;
   const env = { ...PRODUCTION_SETTINGS, ZK_HEAP_SIZE: `${HEAP_MIB}m`, JVMFLAGS, ...variables };
   const launchWithTls: Launcher = (spec) =>
     createEntrypointLauncher(setup, { ...tls.buildVariables(spec.directory), ...env })(spec);
