@@ -106,12 +106,12 @@ public final class Flow {
                 return false;
             }
             if (nextCost == null) {
-                RequestCost cost = RequestCost.of(next, transport, ledger.writes.getBytes() / RequestCost.WRITE_COPIES);
+                RequestCost cost = RequestCost.of(next, transport, ledger.writtenBytes);
                 if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(cost.replyBytes())) return true;
                 nextCost = cost;
             }
             boolean isAlone = input.size() == 0 && !ledger.hasRequests();
-            if (!ledger.admit(next.getInt(0), nextCost.replyBytes(), nextCost.writeBytes())) return true;
+            if (!ledger.admit(next.getInt(0), next.limit(), nextCost.replyBytes(), nextCost.writeBytes())) return true;
             isSubmittingLoneRequest = isAlone && nextCost.replyBytes() <= MAX_DIRECT_REPLY_BYTES;
             try {
                 submit(next, nextCost);

@@ -18,7 +18,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import zkentrypoint.heap.Heap;
 import zkentrypoint.support.Daemons;
-import zkentrypoint.support.Nullable;
 
 /**
  * Looks at every {@link Flow} a few times a second. It keeps the sessions of slowed clients alive, and takes memory
@@ -35,8 +34,6 @@ public final class FlowMonitor {
     private static final int REPORTED_DELAY_MS = 500;
 
     private static final int REPORT_PERIOD_MS = 60_000;
-    /** ZooKeeper has finished the requests of a closed connection once it has gone on with others for this long. */
-    private static final int CLOSED_MS = 500;
 
     private static final Set<Flow> FLOWS = ConcurrentHashMap.newKeySet();
     private static final AtomicBoolean IS_ENDING_OVERFLOW = new AtomicBoolean();
@@ -59,7 +56,6 @@ public final class FlowMonitor {
         private long notReadingMs;
         private long notSendingMs;
         private int closedMs;
-        private long zxid;
     }
 
     private FlowMonitor() {}
@@ -101,8 +97,9 @@ public final class FlowMonitor {
     private static void check(Flow flow) {
         Notes notes = flow.notes;
         if (flow.isClosed()) {
-            if (!isStuck(flow.transport.getServer(), notes)) notes.closedMs += STEP_MS;
-            if (notes.closedMs < CLOSED_MS && flow.ledger.hasRequests()) return;
+            notes.closedMs += STEP_MS;
+            // ZooKeeper drops some requests without a trace, such as those of a session that has moved.
+            if (notes.closedMs < MAX_STALL_MS && hasUnfinishedWrites(flow)) return;
             flow.ledger.releaseWrites();
             FLOWS.remove(flow);
             return;
@@ -124,12 +121,10 @@ public final class FlowMonitor {
         if (notes.notReadingMs > MAX_STALL_MS && flow.transport.getConnection().isStale()) flow.abort();
     }
 
-    /** Checks whether the server has requests, and has committed nothing since the last call. */
-    private static boolean isStuck(@Nullable ZooKeeperServer server, Notes notes) {
-        if (server == null || !server.isRunning()) return false;
-        long earlierZxid = notes.zxid;
-        notes.zxid = server.getLastProcessedZxid();
-        return notes.zxid == earlierZxid && server.getInProcess() > 0;
+    private static boolean hasUnfinishedWrites(Flow flow) {
+        ZooKeeperServer server = flow.transport.getServer();
+        if (server == null || !server.isRunning() || server.getInProcess() == 0) return false;
+        return flow.ledger.hasWritesAfter(flow.transport.getConnection().getLastCxid());
     }
 
     private static void touch(Transport transport) {

@@ -37,6 +37,8 @@ final class Ledger {
     /** What they take apart from their shared bodies. */
     volatile long unsharedBytes;
 
+    /** The length of the writes in progress. */
+    volatile long writtenBytes;
     /** How much of the first unsent reply has been sent. */
     @GuardedBy("this")
     private long sentBytes;
@@ -68,8 +70,8 @@ final class Ledger {
     }
 
     /** Returns true if ZooKeeper may get the next request. A request that costs nothing as a write is a read. */
-    synchronized boolean admit(int xid, long replyBytes, long writeBytes) {
-        Request request = new Request(xid, OVERHEAD_BYTES + replyBytes, writeBytes);
+    synchronized boolean admit(int xid, int length, long replyBytes, long writeBytes) {
+        Request request = new Request(xid, writeBytes == 0 ? 0 : length, OVERHEAD_BYTES + replyBytes, writeBytes);
         // A znode can grow after its size was looked up, so all reads in progress must fit even then.
         if (request.isRead() && reads >= MIN_READS && reads * GROWN_ZNODE_BYTES > replyBudget.getFreeBytes()) {
             resumesOnReply = true;
@@ -80,6 +82,7 @@ final class Ledger {
         hasReplyRoom = false;
         upload.adjust(-upload.getBytes());
         inProgress.add(request);
+        writtenBytes += request.writtenBytes;
         if (request.isRead()) reads++;
         return true;
     }
@@ -106,6 +109,7 @@ final class Ledger {
         replies.adjust(reply.cost - (request == null ? 0 : request.replyBytes));
         if (request == null) return;
         writes.adjust(-request.writeBytes);
+        writtenBytes -= request.writtenBytes;
         if (request.isRead()) reads--;
         if (resumesOnReply) resume.run();
         resumesOnReply = false;
@@ -148,6 +152,10 @@ final class Ledger {
                 inProgress.stream().mapToLong(request -> request.writeBytes).sum());
     }
 
+    synchronized boolean hasWritesAfter(long xid) {
+        return inProgress.stream().anyMatch(request -> !request.isRead() && request.xid > xid);
+    }
+
     /** Releases the rest of a closed ledger. */
     synchronized void releaseWrites() {
         inProgress.clear();
@@ -168,7 +176,7 @@ final class Ledger {
         return unsharedBytes + replies.getSharedBytes();
     }
 
-    private record Request(int xid, long replyBytes, long writeBytes) {
+    private record Request(int xid, int writtenBytes, long replyBytes, long writeBytes) {
         boolean isRead() {
             return writeBytes == 0;
         }

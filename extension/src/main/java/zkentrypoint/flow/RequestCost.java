@@ -1,5 +1,7 @@
 package zkentrypoint.flow;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -33,7 +35,7 @@ import zkentrypoint.support.Nullable;
 record RequestCost(
         long replyBytes, long writeBytes, @Nullable Refusal refusal) {
     /** A write is copied into a transaction and into packets, and the leader holds the writes of all members. */
-    static final int WRITE_COPIES = 8;
+    private static final int WRITE_COPIES = 8;
     /** ZooKeeper serializes a reply into a buffer that doubles as it grows, and then copies that. */
     static final int REPLY_COPIES = 3;
 
@@ -130,7 +132,9 @@ record RequestCost(
     }
 
     private static long measureStrings(Collection<String> strings) {
-        return strings.stream().mapToLong(text -> Integer.BYTES + text.length()).sum();
+        return strings.stream()
+                .mapToLong(text -> Integer.BYTES + text.getBytes(UTF_8).length)
+                .sum();
     }
 
     private static RequestCost ofWrite(ByteBuffer request, Transport transport) throws IOException {

@@ -85,13 +85,16 @@ class FlowTest extends RealServer {
         for (int xid = 1; xid <= 100; xid++) assertEquals(0, client.read().getErr());
     }
 
-    @Test
-    void aMultiReadIsSizedAfterAWriteThatCouldMakeItsReplyExhaustTheHeap() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"0, 100", "208, 8"})
+    void aMultiReadIsSizedAfterAWriteThatCouldMakeItsReplyExhaustTheHeap(int dataMib, int repeats) throws Exception {
+        Heap.OF_JVM.trackData(() -> dataMib * MIB);
         create("/written", 0);
         RawClient client = connect(60_000);
         volume.acquire();
         client.send(1, OpCode.setData, new SetDataRequest("/written", new byte[1_000_000], -1));
-        client.send(2, OpCode.multiRead, new MultiOperationRecord(Collections.nCopies(100, Op.getData("/written"))));
+        client.send(
+                2, OpCode.multiRead, new MultiOperationRecord(Collections.nCopies(repeats, Op.getData("/written"))));
         Thread.sleep(500);
         volume.release();
         assertEquals(0, client.read().getErr());
@@ -106,8 +109,11 @@ class FlowTest extends RealServer {
         client.send(1, OpCode.setData, new SetDataRequest("/written", new byte[100_000], -1));
         waitUntil("it is in progress", () -> server.getInProcess() == 1);
         client.socket.close();
+        // The session of a client that reconnects is committed even while writes are held.
+        database.setlastProcessedZxid(1_000);
         Thread.sleep(1_500);
         assertTrue(Flow.WRITES.getTotalBytes() > 0);
+        server.incInProcess();
     }
 
     @ParameterizedTest
@@ -116,7 +122,7 @@ class FlowTest extends RealServer {
             int count, KeeperException.Code expected) throws Exception {
         Heap.OF_JVM.trackData(() -> 210 * MIB);
         create("/queue", 0);
-        String prefix = "/queue/" + "x".repeat(1_000);
+        String prefix = "/queue/" + "é".repeat(500);
         for (int index = 0; index < count; index++) create(prefix + index, 0);
         RawClient client = connect(60_000);
         client.send(1, OpCode.getChildren, new GetChildrenRequest("/queue", false));

@@ -34,14 +34,14 @@ class LedgerTest {
     void readsInProgressFitEvenIfTheirZnodeGrows() {
         Ledger ledger = open(() -> {});
         int count = 0;
-        while (count < 1_000 && ledger.admit(count, 0, 0)) count++;
+        while (count < 1_000 && ledger.admit(count, 0, 0, 0)) count++;
         assertEquals(40, count);
     }
 
     @Test
     void aMultiReadDoesNotWaitForSmallWrites() {
         Ledger ledger = open(() -> {});
-        for (int xid = 1; xid <= 100; xid++) assertTrue(ledger.admit(xid, 0, 2_000));
+        for (int xid = 1; xid <= 100; xid++) assertTrue(ledger.admit(xid, 0, 0, 2_000));
         assertFalse(ledger.waitsForWrites(MIB));
     }
 
@@ -49,7 +49,7 @@ class LedgerTest {
     void aMultiReadWaitsForAWriteThatCouldMultiplyItsReply() {
         AtomicBoolean isResumed = new AtomicBoolean();
         Ledger ledger = open(() -> isResumed.set(true));
-        ledger.admit(1, 0, MIB);
+        ledger.admit(1, 0, 0, MIB);
         assertTrue(ledger.waitsForWrites(100 * MIB));
         ledger.recordQueued(1, 100, null);
         assertTrue(isResumed.get());
@@ -61,7 +61,7 @@ class LedgerTest {
         Ledger ledger = open(() -> {});
         ledger.recordQueued(1, 30 * MIB, null);
         for (int xid = 2; xid < 100; xid++) {
-            assertTrue(ledger.admitUpload(MIB) && ledger.admit(xid, 0, 8 * MIB));
+            assertTrue(ledger.admitUpload(MIB) && ledger.admit(xid, 0, 0, 8 * MIB));
             ledger.recordQueued(xid, 100, null);
         }
     }
@@ -71,17 +71,17 @@ class LedgerTest {
         List<Ledger> uploading = Stream.generate(() -> open(() -> {}))
                 .takeWhile(it -> it.admitUpload(1_000_000))
                 .toList();
-        assertTrue(open(() -> {}).admit(1, 3 * MIB, 0));
-        assertTrue(uploading.getFirst().admit(1, 0, 8 * MIB));
+        assertTrue(open(() -> {}).admit(1, 0, 3 * MIB, 0));
+        assertTrue(uploading.getFirst().admit(1, 0, 0, 8 * MIB));
     }
 
     @Test
     void aWaitingRequestIsChargedOnceHoweverOftenItAsks() {
-        open(() -> {}).admit(1, 0, 20 * MIB);
+        open(() -> {}).admit(1, 0, 0, 20 * MIB);
         Ledger ledger = open(() -> {});
-        assertFalse(ledger.admit(1, MIB, MIB));
+        assertFalse(ledger.admit(1, 0, MIB, MIB));
         List<Long> totals = listTotals();
-        assertFalse(ledger.admit(1, MIB, MIB));
+        assertFalse(ledger.admit(1, 0, MIB, MIB));
         assertEquals(totals, listTotals());
     }
 
@@ -124,13 +124,13 @@ class LedgerTest {
     void aClosedConnectionKeepsOnlyTheWritesInProgressUntilTheyAreReleased() {
         Ledger ledger = open(() -> {});
         ledger.recordQueued(1, MIB, null);
-        ledger.admit(2, 0, 4 * MIB);
+        ledger.admit(2, 0, 0, 4 * MIB);
         ledger.admitUpload(MIB);
         ledger.close();
         assertEquals(List.of(0L, 0L, 4 * MIB - Budget.ALLOWANCE_BYTES), listTotals());
         ledger.releaseWrites();
         assertEquals(List.of(0L, 0L, 0L), listTotals());
-        assertFalse(ledger.admit(3, 0, 0));
+        assertFalse(ledger.admit(3, 0, 0, 0));
     }
 
     static LongStream seeds() {
@@ -196,7 +196,8 @@ class LedgerTest {
             Request request = waiting.element();
             hasArrived = hasArrived || ledger.admitUpload(request.length);
             if (!hasArrived
-                    || !ledger.admit(request.xid, 3L * request.replyLength, request.isRead() ? 0 : 8L * request.length))
+                    || !ledger.admit(
+                            request.xid, 0, 3L * request.replyLength, request.isRead() ? 0 : 8L * request.length))
                 return;
             inProgress.add(waiting.remove());
             hasArrived = false;

@@ -40,11 +40,12 @@ final class DirectRequests extends RequestThrottler {
         // JMX can set these limits at any time.
         if (getMaxRequests() > 0 || ZooKeeperServer.getThrottledOpWaitTime() > 0) usesThrottler = true;
         // A new session sends nothing before it is confirmed. An expired one has no connection.
-        if (usesThrottler || request.type == OpCode.createSession || request.cnxn == null || !server.isRunning()) {
+        if (usesThrottler || request.type == OpCode.createSession || request.cnxn == null) {
             throttler.submitRequest(request);
-        } else if (!answer(request)) {
-            server.submitRequestNow(request);
+            return;
         }
+        if (request.isStale()) ServerMetrics.getMetrics().STALE_REQUESTS.add(1);
+        if (!answer(request)) server.submitRequestNow(request);
     }
 
     /** Returns false if the request must go through ZooKeeper's processors, which also handle an invalid session. */
@@ -55,7 +56,8 @@ final class DirectRequests extends RequestThrottler {
         if (!(server.getZKDatabase() instanceof BoundedDatabase database) || !database.commits.tryBeginRead())
             return false;
         try {
-            if (!server.isRunning()) return false;
+            // A learner closes the connection of an expired session only after it has released the lock.
+            if (usesThrottler || !server.getSessionTracker().isTrackingSession(request.sessionId)) return false;
             server.incInProcess();
             finalProcessor.processRequest(request);
             return true;
@@ -93,9 +95,10 @@ final class DirectRequests extends RequestThrottler {
         return throttler.getInflight();
     }
 
-    /** The server no longer counts as running, and may clear its data next. */
+    /** The server may clear its data next. */
     @Override
     public void shutdown() {
+        usesThrottler = true;
         throttler.shutdown();
         if (server.getZKDatabase() instanceof BoundedDatabase database) database.commits.waitForReads();
     }
