@@ -29,6 +29,10 @@ updates:
     directory: /test/comparison/clients
     schedule:
       interval: monthly
+  - package-ecosystem: cargo
+    directory: /test/comparison/clients/rust
+    schedule:
+      interval: monthly
   - package-ecosystem: docker
     directories: [/image, /image/backup, /image/own]
     schedule:

@@ -105,6 +105,10 @@ jobs:
           key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-long-${{ strategy.job-index }}
           restore-keys: apache-
       - run: .ci/install-packages
+      - if: startsWith(matrix.run, 'test:versions') # The comparison builds a Rust client.
+        run: |
+          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal
+          echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
       - run: npm ci
       - run: npm run build
       - run: npm run ${{ matrix.run }}

@@ -8,6 +8,10 @@ import { launchPlainServer } from '../benchmark/plain-server.ts';
 import { createTlsSetup } from '../benchmark/tls.ts';
 import { createLocalEnsemble } from '../support/local-ensemble/ensemble.ts';
 import {
+  buildHangingVolumeEnv,
+  buildHangingVolumeLibrary,
+} from '../support/local-ensemble/hanging-volume.ts';
+import {
   createEntrypointLauncher,
   type Installation,
   type Launcher,
@@ -28,9 +32,12 @@ export interface ServerOptions {
   readonly size?: number;
   /** The default is the chart's 512. */
   readonly heapMib?: number;
+  readonly initLimit?: number;
   /** Lines of zoo.cfg. */
   readonly config?: readonly string[];
   readonly jvmFlags?: string;
+  /** `hangVolume` blocks a member's calls on the paths that start with this. */
+  readonly hangs?: string;
   /** The address of a single server. */
   readonly host?: string;
 }
@@ -56,21 +63,34 @@ export async function startServers(
   const tls = transport === 'TLS' ? createTlsSetup(directory, ports[0] as number, 'ec') : undefined;
   const config = ['extendedTypesEnabled=true', ...(options.config ?? [])];
   const JVMFLAGS = `-XX:ActiveProcessorCount=2 -Dznode.container.checkIntervalMs=500 ${jvmFlags}`;
+  const library = options.hangs === undefined ? undefined : buildHangingVolumeLibrary(directory);
+  if (library !== undefined && 'problem' in library) throw new Error(library.problem);
+  const buildEnv = (member: string) => ({
+    JVMFLAGS,
+    ...(library &&
+      buildHangingVolumeEnv(library.path, {
+        volume: join(member, options.hangs ?? ''),
+        triggerFile: join(member, 'hangs'),
+      })),
+  });
   const launchers: Record<Side, Launcher> = {
     ours: (spec) =>
       createEntrypointLauncher(programs, {
         ZK_HEAP_SIZE: `${heapMib}m`,
         ZK_TICK_TIME: '',
+        ...(options.initLimit && { ZK_INIT_LIMIT: String(options.initLimit) }),
         ZK_EXTRA_CONFIG: config.join('\n'),
-        JVMFLAGS,
+        ...buildEnv(spec.directory),
         ...tls?.buildVariables(spec.directory),
         ...programs.variables,
       })(spec),
-    plain: launchPlainServer(programs, heapMib, { JVMFLAGS }, (host) => [
-      '4lw.commands.whitelist=srvr,mntr',
-      ...config,
-      ...(tls?.buildPlainConfig(host) ?? []),
-    ]),
+    plain: (spec) =>
+      launchPlainServer(programs, heapMib, buildEnv(spec.directory), (host) => [
+        '4lw.commands.whitelist=srvr,mntr',
+        ...(options.initLimit ? [`initLimit=${options.initLimit}`] : []),
+        ...config,
+        ...(tls?.buildPlainConfig(host) ?? []),
+      ])(spec),
   };
   const ensemble = await createLocalEnsemble({
     size,

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
+import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { getTestJavaHome, getTestZooKeeperHome } from '../support/real-members.ts';
 import { hasExtension } from '../support/tls-server.ts';
 import {
@@ -76,10 +77,10 @@ export function useSides(transport: Transport, isComplete: boolean, options: Ser
   }
 
   let rootCount = 0;
-  async function compare({ workload, library, role }: Case): Promise<void> {
+  async function compare({ workload, library, role }: Case, members?: readonly LocalMember[]): Promise<void> {
     const root = `/workload-${rootCount++}`;
     const [ours, plain] = await onBothSides(async (servers, commands) => {
-      const member = await servers.findMember(role);
+      const member = members?.[sides.indexOf(servers)] ?? (await servers.findMember(role));
       return (
         await runWorkload(workload, {
           commands,
