@@ -57,4 +57,11 @@ it('one value grows the PVCs, and one command changes the log level, without res
   await release.upgrade('--set=observers.replicaCount=1,persistence.dataLogDir.expandTo=9Gi');
   await eventually(async () => expect(await listRequests()).toBe('9Gi 9Gi 9Gi 9Gi 40Gi 40Gi 40Gi 40Gi'));
   await writer.verifyNoWriteLost();
+
+  // These volumes have no limit, so a log that cannot be written stands in for a full disk.
+  for (const pod of ['zk-0', 'zk-1', 'zk-2'])
+    await namespace.exec(pod, 'sh', '-c', 'chmod 0 /log/version-2 && kill 1');
+  await eventually(async () => expect(await release.describe()).toContain('CrashLoopBackOff'));
+  await release.tryUpgrade('--set=persistence.expandTo=50Gi', '--timeout=1m');
+  expect(await listRequests()).toBe('9Gi 9Gi 9Gi 9Gi 50Gi 50Gi 50Gi 50Gi');
 });
