@@ -106,8 +106,13 @@ public final class Flow {
                 return false;
             }
             if (nextCost == null) {
-                RequestCost cost = RequestCost.of(next, transport, ledger.writtenBytes);
-                if (RequestCost.isMultiRead(next) && ledger.waitsForWrites(cost.replyBytes())) return true;
+                long writtenBytes = ledger.writtenBytes;
+                RequestCost cost = RequestCost.of(next, transport, writtenBytes);
+                if (RequestCost.isMultiRead(next)) {
+                    if (ledger.waitsForWrites(cost.replyBytes())) return true;
+                    // A write that has finished meanwhile may have made the reply too large.
+                    if (ledger.writtenBytes != writtenBytes) continue;
+                }
                 nextCost = cost;
             }
             boolean isAlone = input.size() == 0 && !ledger.hasRequests();

@@ -56,6 +56,7 @@ public final class FlowMonitor {
         private long notReadingMs;
         private long notSendingMs;
         private int closedMs;
+        private long zxid;
     }
 
     private FlowMonitor() {}
@@ -97,9 +98,7 @@ public final class FlowMonitor {
     private static void check(Flow flow) {
         Notes notes = flow.notes;
         if (flow.isClosed()) {
-            notes.closedMs += STEP_MS;
-            // ZooKeeper drops some requests without a trace, such as those of a session that has moved.
-            if (notes.closedMs < MAX_STALL_MS && hasUnfinishedWrites(flow)) return;
+            if (hasUnfinishedWrites(flow)) return;
             flow.ledger.releaseWrites();
             FLOWS.remove(flow);
             return;
@@ -124,7 +123,12 @@ public final class FlowMonitor {
     private static boolean hasUnfinishedWrites(Flow flow) {
         ZooKeeperServer server = flow.transport.getServer();
         if (server == null || !server.isRunning() || server.getInProcess() == 0) return false;
-        return flow.ledger.hasWritesAfter(flow.transport.getConnection().getLastCxid());
+        // ZooKeeper drops some writes without a trace, such as those of a moved session, so enough commits end the wait.
+        Notes notes = flow.notes;
+        if (notes.zxid != server.getLastProcessedZxid()) notes.closedMs += STEP_MS;
+        notes.zxid = server.getLastProcessedZxid();
+        return notes.closedMs < MAX_STALL_MS
+                && flow.ledger.hasWritesAfter(flow.transport.getConnection().getLastCxid());
     }
 
     private static void touch(Transport transport) {
