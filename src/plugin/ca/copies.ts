@@ -54,6 +54,21 @@ export async function save(
   return 0;
 }
 
+const nameSpareCopy = (ca: string, key: string): string => `${ca}.replaced-${key.slice(-16)}`;
+
+/** Keeps a key that is about to be overwritten or deleted, under a name that a restore ignores. */
+export function keepSpareCopy(
+  { tools }: CaSession,
+  directory: string,
+  ca: string,
+  files: TlsFiles | undefined,
+): void {
+  const key = identifyKey(files);
+  if (files === undefined || key === undefined || tools.readCopies(directory).has(nameSpareCopy(ca, key)))
+    return;
+  tools.writeCopy(directory, nameSpareCopy(ca, key), files);
+}
+
 /** Returns the copies of an ensemble, or of all. A damaged one refuses the whole restore. */
 function selectCopies(
   { tools }: CaSession,
@@ -121,7 +136,10 @@ export async function restore(
   // In a new namespace there is nothing to reissue, and cert-manager may not be installed yet.
   const { statefulsets } = await cluster.get(['statefulsets']);
   for (const set of statefulsets) refuseReplacedCas(set, [...copies.keys()], directory);
-  const active = statefulsets.flatMap((set) => listActiveCas(set)).filter((ca) => copies.has(ca));
+  const used = statefulsets
+    .filter((set) => getName(set) === (name ?? getName(set)))
+    .flatMap((set) => listActiveCas(set));
+  const active = used.filter((ca) => copies.has(ca));
   const { certificates } = active.length > 0 ? await cluster.get(['certificates']) : { certificates: [] };
   const listSecrets = (ca: string) => listIssuedBy(certificates, ca).map(({ spec }) => spec.secretName);
   const findForeign = async (ca: string) =>
@@ -135,8 +153,8 @@ export async function restore(
     const replaced = existing.get(ca);
     const key = identifyKey(replaced);
     if (replaced !== undefined && key !== undefined) {
-      const backup = `${ca}.replaced-${key.slice(-16)}`;
-      if (!dryRun && !tools.readCopies(directory).has(backup)) tools.writeCopy(directory, backup, replaced);
+      const backup = nameSpareCopy(ca, key);
+      if (!dryRun) keepSpareCopy(session, directory, ca, replaced);
       print(`${ca} has another key, which ${dryRun ? 'would be' : 'is'} kept in ${directory}/${backup}`);
     }
     if (!dryRun) await tools.apply(createSecret(ca, files));
@@ -151,6 +169,8 @@ export async function restore(
     await waitForIssuance(session, timeout, ca, listSecrets(ca));
   }
   print(dryRun ? 'Dry run: nothing was changed.' : `The namespace ${cluster.namespace} has the saved CAs.`);
+  for (const ca of used.filter((each) => !copies.has(each)))
+    print(`${directory} has no copy of ${ca}, which is in use, so that CA was not restored.`);
   if (active.length > 0) return 0;
   for (const line of describeGenerations([...copies.keys()])) print(line);
   if (changed.some(([ca]) => existing.has(ca)))

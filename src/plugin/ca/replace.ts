@@ -24,7 +24,7 @@ import {
   waitForIssuance,
   waitUntil,
 } from './authority.ts';
-import { saveCas } from './copies.ts';
+import { keepSpareCopy, saveCas } from './copies.ts';
 import { describeOldClients } from './old-clients.ts';
 
 /** The exit code while the replacement waits for the operator. */
@@ -333,6 +333,9 @@ async function deleteOtherGenerations(replacement: Replacement, step: number): P
   await saveSuccessor(replacement);
   const leftovers = await listLeftovers(replacement);
   if (leftovers.length === 0) return;
+  // After an installation with stale values, the applications may trust the later generation.
+  const later = nameGeneration(name, side, generation + 1).ca;
+  keepSpareCopy(session, flags.saveTo, later, (await readSecrets(session, [later])).get(later));
   await announceLoss(session, `Deleting ${leftovers.join(', ')}. You then cannot go back.`, flags);
   await requireReleaseAt(replacement, step);
   // cert-manager would fill a Secret again while its Certificate exists.

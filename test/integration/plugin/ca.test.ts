@@ -1,4 +1,4 @@
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isSignedBy } from '../../../src/plugin/ca/authority.ts';
@@ -57,6 +57,13 @@ describe('save and restore', () => {
     for (const line of ['save DIR', CLIENTS]) await old.run(line);
     expect(await fresh.run(`restore ${old.directory}`)).toEqual(result(78, 'clientsCa.generation=2'));
     expect(fresh.changes).toEqual([]);
+  });
+
+  it('name a CA in use of which the directory has no copy', async () => {
+    const cluster = new CaCluster();
+    for (const line of ['save DIR', CLIENTS]) await cluster.run(line);
+    rmSync(join(cluster.directory, 'zk-clients-ca-2'), { recursive: true });
+    expect(await cluster.run('restore DIR')).toEqual(result(0, 'no copy of zk-clients-ca-2'));
   });
 
   it('change nothing if a copy is damaged', async () => {
@@ -152,6 +159,14 @@ describe('replace', () => {
     const cluster = new CaCluster();
     for (const line of [CLIENTS, MEMBERS]) await cluster.run(line);
     expect(cluster.lastHelmCommand).toContain('clientsCa.generation=2,tls.certManager.clientsCa.stage=done');
+  });
+
+  it('keeps a copy of a later generation that it deletes', async () => {
+    const [cluster, later] = [new CaCluster(), new CaCluster().secrets.get('zk-quorum-ca')];
+    cluster.deploy('quorumCa.generation=2,stage=done');
+    if (later) cluster.secrets.set('zk-quorum-ca-3', later);
+    expect(await cluster.run(MEMBERS)).toEqual(result(0));
+    expect(listKeys(readCopies(cluster.directory))).toContain(later?.['tls.key']);
   });
 
   it('deletes no CA unless its successor is saved', async () => {
