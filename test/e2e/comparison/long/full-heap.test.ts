@@ -1,19 +1,18 @@
-/** Compares ensembles with much data, while a member syncs or has a slow volume. Only long runs have the time. */
+/** Compares ensembles with much data, while a member syncs or has a slow volume. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { APPLICATIONS } from '../../comparison/applications.ts';
-import { beginSlowSync, fillHeap, OVERFULL, STALLED_LEADER } from '../../comparison/full-heap.ts';
-import { type Case, describeComparison, listCases, useSides } from '../../comparison/suite.ts';
-import { isLongTestRun } from '../../support/long.ts';
-import { hangVolume } from '../../support/stalled-members.ts';
+import { APPLICATIONS } from '../../../comparison/applications.ts';
+import { beginSlowSync, fillHeap, OVERFULL, STALLED_LEADER } from '../../../comparison/full-heap.ts';
+import { type Case, describeComparison, listCases, useSides } from '../../../comparison/suite.ts';
+import { hangVolume } from '../../../support/stalled-members.ts';
 
 /** The manual recommends a heap of this many times the size of the snapshot. */
 const RECOMMENDED_RATIO = 5;
 const HEAP_MIB = 512;
 
 describeComparison('with much data', () => {
-  describe.runIf(isLongTestRun)('on a heap that is too small', () => {
-    const { compare, onBothSides } = useSides('NIO', isLongTestRun, OVERFULL.servers);
+  describe('on a heap that is too small', () => {
+    const { compare, onBothSides } = useSides('NIO', true, OVERFULL.servers);
     beforeAll(() =>
       onBothSides((servers) => fillHeap(servers, OVERFULL.servers.heapMib, OVERFULL.ratio)).then(() => {}),
     );
@@ -21,8 +20,8 @@ describeComparison('with much data', () => {
       it(each.workload.title, () => compare(each));
   });
 
-  describe.runIf(isLongTestRun)('on the recommended heap', () => {
-    const { compare, onBothSides } = useSides('NIO', isLongTestRun, {
+  describe('on the recommended heap', () => {
+    const { compare, onBothSides } = useSides('NIO', true, {
       heapMib: HEAP_MIB,
       initLimit: 200,
       hangs: 'data',
