@@ -11,19 +11,20 @@ import type { ServerOptions, Servers } from './servers.ts';
 
 /** A snapshot of 1 MiB holds this many of the znodes of the sizing table in docs/performance.md. */
 const ZNODES_PER_SNAPSHOT_MIB = 300_000 / 64;
-/** Plain ZooKeeper keeps its last 500 transactions, which must fit beside the data. */
-const BATCH_SIZE = 10;
 
 /** Creates such znodes, a third of them below /queue, until the heap is only `ratio` times as large as the snapshot. */
 export async function fillHeap(servers: Servers, heapMib: number, ratio: number): Promise<void> {
   const { host, port } = await servers.findMember('leader');
   const client = await PipeliningClient.open({ host, port });
   for (const parent of ['/filler', '/queue']) await client.send(request.create(parent));
-  const create = (index: number) => request.create(`${index % 3 === 0 ? '/queue' : '/filler'}/${index}`.padEnd(50, 'x'), 'x'.repeat(100));
-  for (let first = 0; first < (ZNODES_PER_SNAPSHOT_MIB * heapMib) / ratio; first += 50 * BATCH_SIZE) {
+  const create = (index: number) =>
+    request.create(`${index % 3 === 0 ? '/queue' : '/filler'}/${index}`.padEnd(50, 'x'), 'x'.repeat(100));
+  // Plain ZooKeeper keeps its last 500 transactions, which must fit beside the data.
+  const batchSize = Math.floor(heapMib / 12);
+  for (let first = 0; first < (ZNODES_PER_SNAPSHOT_MIB * heapMib) / ratio; first += 50 * batchSize) {
     const batches = Array.from({ length: 50 }, (_, batch) =>
       request.multi(
-        Array.from({ length: BATCH_SIZE }, (_, index) => create(first + batch * BATCH_SIZE + index)),
+        Array.from({ length: batchSize }, (_, index) => create(first + batch * batchSize + index)),
       ),
     );
     if (countFailures(await Promise.all(batches.map((batch) => client.send(batch)))) > 0)

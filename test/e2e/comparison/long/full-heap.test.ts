@@ -53,11 +53,13 @@ describeComparison('with much data', () => {
       },
     );
 
-    it('all applications work while a member syncs, and it joins at its first attempt', async () => {
+    it('all applications work while a member syncs for 40 s, and it joins at its first attempt', async () => {
       const leaders = await onBothSides((servers) => servers.findMember('leader'));
       const syncs = await onBothSides(beginSlowSync);
+      // The applications write more than a leader of ours queues for a member, so the last ones can wait for the sync.
+      const counts = sleep(40_000).then(() => Promise.all(syncs.map((endSync) => endSync())));
       for (const each of cases) await compare(each, leaders);
-      expect(await Promise.all(syncs.map((endSync) => endSync()))).toEqual([1, 1]);
+      expect(await counts).toEqual([1, 1]);
     });
   });
 });
