@@ -123,8 +123,7 @@ public final class FlowMonitor {
     private static boolean hasUnfinishedWrites(Flow flow) {
         ZooKeeperServer server = flow.transport.getServer();
         if (server == null || !server.isRunning() || server.getInProcess() == 0) return false;
-        // ZooKeeper drops some writes without a trace, such as those of a moved session, so enough commits end the
-        // wait.
+        // ZooKeeper drops some writes without a trace, as for a moved session, so enough commits end the wait.
         Notes notes = flow.notes;
         if (notes.zxid != server.getLastProcessedZxid()) notes.closedMs += STEP_MS;
         notes.zxid = server.getLastProcessedZxid();
