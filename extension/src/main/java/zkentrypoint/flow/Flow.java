@@ -44,8 +44,8 @@ public final class Flow {
     private volatile boolean isSubmittingLoneRequest;
 
     private volatile boolean wantsBytes = true;
-    private volatile boolean isHoldingRequests;
-    private volatile boolean isClosed;
+    /** Set while the client's pings may be stuck behind requests that wait. */
+    volatile boolean isHoldingRequests;
 
     public Flow(Transport transport, InetSocketAddress client) {
         this.transport = transport;
@@ -62,8 +62,8 @@ public final class Flow {
 
     /** Submits as many requests as are admitted. The caller may reuse its buffer, and must then ask {@link #wantsBytes}. */
     public void receive(ByteBuffer bytes) throws IOException {
-        if (isClosed || !bytes.hasRemaining()) return;
-        notes.hasReceived = true;
+        if (isClosed() || !bytes.hasRemaining()) return;
+        notes.hasReceived.set(true);
         unwantedBytes = wantsBytes ? 0 : unwantedBytes + bytes.remaining();
         if (unwantedBytes > MAX_UNWANTED_BYTES)
             throw new IOException("The client has left, and its requests are dropped");
@@ -92,7 +92,7 @@ public final class Flow {
 
     /** Returns true if it has stopped at a request that must wait, and false if it needs more bytes. */
     private boolean submitRequests() throws IOException {
-        while (!isClosed) {
+        while (!isClosed()) {
             if (next == null) {
                 int length = input.peekLength();
                 if (length < 0) return false;
@@ -141,7 +141,7 @@ public final class Flow {
      * client need not wait for the reply when it closes its session.
      */
     public void end() throws IOException {
-        if (isClosed) return;
+        if (isClosed()) return;
         close();
         while (true) {
             if (next == null) {
@@ -177,11 +177,6 @@ public final class Flow {
         return isSubmittingLoneRequest;
     }
 
-    /** Checks whether more replies will follow soon. */
-    public boolean expectsReplies() {
-        return ledger.hasRequests();
-    }
-
     /** Records a reply or a watch event that is about to be queued. Call this in the order in which they are sent. */
     public void recordQueued(int xid, int length, @Nullable byte[] body) {
         ledger.recordQueued(xid, length, body != null && body.length > Ledger.OVERHEAD_BYTES ? body : null);
@@ -190,13 +185,12 @@ public final class Flow {
 
     public void recordSent(int length) {
         if (length == 0) return;
-        notes.hasSent = true;
+        notes.hasSent.set(true);
         ledger.recordSent(length);
     }
 
     /** Releases what the connection holds. Calling it again does no harm. */
     public void close() {
-        isClosed = true;
         ledger.close();
     }
 
@@ -207,12 +201,7 @@ public final class Flow {
     }
 
     public boolean isClosed() {
-        return isClosed;
-    }
-
-    /** Checks whether the client's pings may be stuck behind requests that wait. */
-    boolean isHoldingRequests() {
-        return isHoldingRequests;
+        return ledger.isClosed;
     }
 
     boolean awaitsRestOfUpload() {

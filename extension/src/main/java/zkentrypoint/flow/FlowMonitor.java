@@ -1,6 +1,5 @@
 package zkentrypoint.flow;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -47,8 +46,8 @@ public final class FlowMonitor {
 
     /** The connection's threads share the three flags, and `top` reads the total. The rest belongs to the monitor. */
     static final class Notes {
-        volatile boolean hasSent;
-        volatile boolean hasReceived;
+        final AtomicBoolean hasSent = new AtomicBoolean();
+        final AtomicBoolean hasReceived = new AtomicBoolean();
         volatile boolean mayPassPing;
         private volatile long slowedMs;
         private int recentlySlowedMs;
@@ -85,9 +84,7 @@ public final class FlowMonitor {
     }
 
     private static void step() {
-        for (Flow flow : FLOWS) {
-            runLogged(() -> check(flow));
-        }
+        FLOWS.forEach(flow -> runLogged(() -> check(flow)));
         reclaim(Flow.UPLOADS, ledger -> ledger.upload.getBytes());
         reclaim(Flow.REPLIES, Ledger::getUnsentBytes);
         // A limit also grows when the data or another share shrinks.
@@ -103,13 +100,11 @@ public final class FlowMonitor {
             FLOWS.remove(flow);
             return;
         }
-        boolean hasSent = notes.hasSent;
-        boolean hasReceived = notes.hasReceived;
-        if (hasSent) notes.hasSent = false;
-        if (hasReceived) notes.hasReceived = false;
+        boolean hasSent = notes.hasSent.getAndSet(false);
+        boolean hasReceived = notes.hasReceived.getAndSet(false);
         notes.notReadingMs = hasSent || flow.ledger.getUnsentBytes() == 0 ? 0 : notes.notReadingMs + STEP_MS;
         notes.notSendingMs = hasReceived || !flow.awaitsRestOfUpload() ? 0 : notes.notSendingMs + STEP_MS;
-        if (flow.isHoldingRequests()) {
+        if (flow.isHoldingRequests) {
             // While nothing is read from the client, it counts as alive unless it has stopped reading too.
             if (hasReceived || (!flow.wantsBytes() && notes.notReadingMs == 0)) touch(flow.transport);
             notes.mayPassPing = true;
@@ -201,13 +196,12 @@ public final class FlowMonitor {
     /** Lists the connections that hold more than their allowance, the largest first. */
     private static List<Flow> listLargestHolders(ToLongFunction<Ledger> heldBytes) {
         // The sizes must not change during the sort.
-        List<Map.Entry<Flow, Long>> holders = new ArrayList<>();
-        for (Flow flow : FLOWS) {
-            long bytes = heldBytes.applyAsLong(flow.ledger);
-            if (bytes > Budget.ALLOWANCE_BYTES) holders.add(Map.entry(flow, bytes));
-        }
-        holders.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
-        return holders.stream().map(Map.Entry::getKey).toList();
+        return FLOWS.stream()
+                .map(flow -> Map.entry(flow, heldBytes.applyAsLong(flow.ledger)))
+                .filter(holder -> holder.getValue() > Budget.ALLOWANCE_BYTES)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static void disconnect(Flow flow, String reason) {

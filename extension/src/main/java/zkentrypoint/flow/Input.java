@@ -93,11 +93,8 @@ final class Input {
     /** Moves as many bytes as fit, and returns true if the request is complete. */
     boolean fill(ByteBuffer request) {
         int count = Math.min(bytes.remaining(), request.remaining());
-        if (count > 0) {
-            int limit = bytes.limit();
-            request.put(bytes.limit(bytes.position() + count));
-            bytes.limit(limit);
-        }
+        if (count > 0) bytes.get(request.array(), request.position(), count);
+        request.position(request.position() + count);
         return !request.hasRemaining();
     }
 }

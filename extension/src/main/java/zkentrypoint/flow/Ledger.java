@@ -52,8 +52,7 @@ final class Ledger {
     @GuardedBy("this")
     private boolean resumesOnReply;
 
-    @GuardedBy("this")
-    private boolean isClosed;
+    volatile boolean isClosed;
 
     /** {@code resume} makes the connection ask again for a request that had to wait. It must not block. */
     Ledger(Budget uploads, Budget replies, Budget writes, Runnable resume) {
@@ -148,8 +147,7 @@ final class Ledger {
         recordSent(unsent.stream().mapToLong(Reply::length).sum());
         upload.close(0);
         replies.close(0);
-        writes.close(
-                inProgress.stream().mapToLong(request -> request.writeBytes).sum());
+        writes.close(inProgress.stream().mapToLong(Request::writeBytes).sum());
     }
 
     synchronized boolean hasWritesAfter(long xid) {
@@ -167,6 +165,7 @@ final class Ledger {
         return upload.isSlowed() || replies.isSlowed() || writes.isSlowed();
     }
 
+    /** Checks whether more replies will follow soon. */
     synchronized boolean hasRequests() {
         return !inProgress.isEmpty();
     }

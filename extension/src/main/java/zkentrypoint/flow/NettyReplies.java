@@ -53,7 +53,7 @@ public final class NettyReplies extends ChannelDuplexHandler {
     /** Replies that follow each other closely share a slice, and so a TLS record and a system call. */
     @Override
     public void flush(ChannelHandlerContext context) {
-        if (flow.expectsReplies()) {
+        if (flow.ledger.hasRequests()) {
             sendLater(context);
         } else {
             send(context);

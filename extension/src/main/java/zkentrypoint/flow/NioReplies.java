@@ -51,7 +51,7 @@ public final class NioReplies {
         int xid = reply.length > 1 ? reply[1].getInt(0) : 0;
         flow.recordQueued(xid, length, reply[reply.length - 1].array());
         if (!wasEmpty) return false;
-        if (xid == Flow.EVENT_XID || flow.isSubmittingLoneRequest() || flow.expectsReplies()) return true;
+        if (xid == Flow.EVENT_XID || flow.isSubmittingLoneRequest() || flow.ledger.hasRequests()) return true;
         try {
             send();
         } catch (IOException error) {

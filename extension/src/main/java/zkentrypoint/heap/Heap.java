@@ -14,7 +14,7 @@ public final class Heap {
     /** ZooKeeper creates the connection factories without arguments, so they find the heap here. */
     public static final Heap OF_JVM = new Heap(Runtime.getRuntime().maxMemory());
 
-    private final List<Share> shares = new ArrayList<>();
+    final List<Share> shares = new ArrayList<>();
     /** Replies and watch events that are being made, or have not been sent. */
     public final Share replies = new Share(7.0 / 8);
     /** Long requests that are arriving, or wait to be admitted. */
@@ -53,10 +53,6 @@ public final class Heap {
     /** Checks whether the data leaves the shares only their minimum. */
     public boolean isFull() {
         return getRoomBytes() == minRoomBytes;
-    }
-
-    List<Share> listShares() {
-        return List.copyOf(shares);
     }
 
     /** One of the things that can grow. */

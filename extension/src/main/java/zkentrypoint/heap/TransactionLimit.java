@@ -51,9 +51,8 @@ public final class TransactionLimit {
     /** Returns the size of the transaction for a write, or a few bytes more (PrepRequestProcessor.pRequest2Txn). */
     public static long predictBytes(Record write, List<Id> identities) {
         // A learner sends its client's identities to the leader with each write, and the same limit applies to them.
-        if (write instanceof AuthPacket) {
-            return ENVELOPE_BYTES + measure(new Id("", new String(((AuthPacket) write).getAuth(), UTF_8)));
-        }
+        if (write instanceof AuthPacket packet)
+            return ENVELOPE_BYTES + measure(new Id("", new String(packet.getAuth(), UTF_8)));
         // Invalid UTF-8 grows when it is decoded, so the length of the request does not tell its size.
         long bytes = ENVELOPE_BYTES + measure(write);
         if (!(write instanceof MultiOperationRecord)) return bytes + predictGrowth(write, identities);
@@ -66,14 +65,10 @@ public final class TransactionLimit {
 
     private static long predictGrowth(Record write, List<Id> identities) {
         if (write instanceof SetACLRequest request) return predictAclGrowth(request.getAcl(), identities);
-        if (write instanceof CreateRequest) {
-            CreateRequest create = (CreateRequest) write;
+        if (write instanceof CreateRequest create)
             return predictAclGrowth(create.getAcl(), identities) + predictPathGrowth(create.getFlags());
-        }
-        if (write instanceof CreateTTLRequest) {
-            CreateTTLRequest create = (CreateTTLRequest) write;
+        if (write instanceof CreateTTLRequest create)
             return predictAclGrowth(create.getAcl(), identities) + predictPathGrowth(create.getFlags());
-        }
         return 0;
     }
 
@@ -84,17 +79,14 @@ public final class TransactionLimit {
     /** Each distinct entry of the scheme "auth" becomes one for each identity (PrepRequestProcessor.fixupACL). */
     private static long predictAclGrowth(List<ACL> acl, List<Id> identities) {
         if (acl == null) return 0;
-        long growth = 0;
-        long expansionBytes = -1;
+        long replacedBytes = 0;
         Set<List<Object>> distinct = new HashSet<>();
         for (ACL entry : acl) {
             if (!"auth".equals(entry.getId().getScheme())) continue;
-            if (expansionBytes < 0) expansionBytes = measureExpansion(identities);
-            growth -= measure(entry);
-            if (distinct.add(
-                    List.of(entry.getPerms(), String.valueOf(entry.getId().getId())))) growth += expansionBytes;
+            replacedBytes += measure(entry);
+            distinct.add(List.of(entry.getPerms(), String.valueOf(entry.getId().getId())));
         }
-        return growth;
+        return distinct.isEmpty() ? 0 : distinct.size() * measureExpansion(identities) - replacedBytes;
     }
 
     private static long measureExpansion(List<Id> identities) {

@@ -44,7 +44,26 @@ final class LogBacklog {
 
     /** Stops reading from the leader while the log is behind. Only the thread of the learner may call this. */
     static void limit(Learner learner, ExtendedPeer peer) {
-        ZooKeeperInternals.setInput(learner, new LimitedInput(ZooKeeperInternals.getInput(learner), peer));
+        InputArchive input = ZooKeeperInternals.getInput(learner);
+        BoundedDatabase database = (BoundedDatabase) peer.getActiveServer().getZKDatabase();
+        LogBacklog backlog = new LogBacklog(peer.heap.logBacklog, database::getFlushedZxid);
+        // ZooKeeper only calls readRecord on this archive.
+        ZooKeeperInternals.setInput(learner, new BinaryInputArchive(null) {
+            @Override
+            public void readRecord(Record record, String tag) throws IOException {
+                // Unless it reads, a learner cannot notice a lost leader, so the wait ends after syncLimit.
+                for (long waitedMs = 0; backlog.isFull() && peer.isRunning(); waitedMs += POLL_INTERVAL_MS) {
+                    if (waitedMs > peer.getSyncLimitMs())
+                        throw new IOException("The transaction log of this member has stalled");
+                    pause();
+                }
+                input.readRecord(record, tag);
+                QuorumPacket packet = (QuorumPacket) record;
+                if (packet.getType() == ZooKeeperInternals.PROPOSAL || packet.getType() == ZooKeeperInternals.INFORM) {
+                    backlog.add(packet.getZxid(), ArraySize.of(packet.getData().length));
+                }
+            }
+        });
     }
 
     /** Adds a transaction that is on its way to the log. */
@@ -64,35 +83,5 @@ final class LogBacklog {
 
     static void pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
-    }
-
-    /** ZooKeeper only calls readRecord on this archive. */
-    private static final class LimitedInput extends BinaryInputArchive {
-        private final InputArchive input;
-        private final ExtendedPeer peer;
-        private final LogBacklog backlog;
-
-        LimitedInput(InputArchive input, ExtendedPeer peer) {
-            super(null);
-            this.input = input;
-            this.peer = peer;
-            backlog = new LogBacklog(peer.heap.logBacklog, ((BoundedDatabase)
-                    peer.getActiveServer().getZKDatabase())::getFlushedZxid);
-        }
-
-        /** A learner that does not read would not notice that it has lost its leader, so the wait ends after syncLimit. */
-        @Override
-        public void readRecord(Record record, String tag) throws IOException {
-            for (long waitedMs = 0; backlog.isFull() && peer.isRunning(); waitedMs += POLL_INTERVAL_MS) {
-                if (waitedMs > peer.getSyncLimitMs())
-                    throw new IOException("The transaction log of this member has stalled");
-                pause();
-            }
-            input.readRecord(record, tag);
-            QuorumPacket packet = (QuorumPacket) record;
-            if (packet.getType() == ZooKeeperInternals.PROPOSAL || packet.getType() == ZooKeeperInternals.INFORM) {
-                backlog.add(packet.getZxid(), ArraySize.of(packet.getData().length));
-            }
-        }
     }
 }

@@ -23,7 +23,7 @@ class HeapTest {
         Random random = new Random(dataPercent);
         for (int round = 0; round < 1_000; round++) {
             heap = new Heap(HEAP_BYTES);
-            List<Heap.Share> shares = new ArrayList<>(heap.listShares());
+            List<Heap.Share> shares = new ArrayList<>(heap.shares);
             long dataBytes = HEAP_BYTES * dataPercent / 100;
             heap.trackData(() -> dataBytes);
             Collections.shuffle(shares, random);
@@ -55,7 +55,7 @@ class HeapTest {
     @Test
     void aFullHeapLeavesEachShareSomething() {
         heap.trackData(() -> HEAP_BYTES);
-        for (Heap.Share share : heap.listShares()) assertTrue(share.getLimitBytes() >= 1 << 20);
+        for (Heap.Share share : heap.shares) assertTrue(share.getLimitBytes() >= 1 << 20);
     }
 
     @ParameterizedTest
