@@ -50,15 +50,20 @@ export function listActiveCas(voters: StatefulSet, sides: readonly Side[] = SIDE
   });
 }
 
-/** Finds the voters' StatefulSet among those that have a private CA. It needs no pod. */
-export async function findVoters({ cluster }: Session, name: string | undefined): Promise<StatefulSet> {
-  const { statefulsets } = await cluster.get(['statefulsets']);
-  const candidates = statefulsets.filter(
+/** Selects the voters' StatefulSets that have a private CA, or the named one. */
+export function selectVoters(sets: readonly StatefulSet[], name: string | undefined): StatefulSet[] {
+  return sets.filter(
     (set) =>
       listActiveCas(set).length > 0 &&
       set.metadata.labels['app.kubernetes.io/component'] !== 'observer' &&
       (name ?? getName(set)) === getName(set),
   );
+}
+
+/** Finds the only such StatefulSet. It needs no pod. */
+export async function findVoters({ cluster }: Session, name: string | undefined): Promise<StatefulSet> {
+  const { statefulsets } = await cluster.get(['statefulsets']);
+  const candidates = selectVoters(statefulsets, name);
   const [voters, other] = candidates;
   if (other !== undefined)
     throw new CliError(

@@ -13,6 +13,7 @@ import {
   listActiveCas,
   listIssuedBy,
   readSecrets,
+  selectVoters,
   type TlsFiles,
   waitForIssuance,
 } from './authority.ts';
@@ -136,9 +137,7 @@ export async function restore(
   // In a new namespace there is nothing to reissue, and cert-manager may not be installed yet.
   const { statefulsets } = await cluster.get(['statefulsets']);
   for (const set of statefulsets) refuseReplacedCas(set, [...copies.keys()], directory);
-  const used = statefulsets
-    .filter((set) => getName(set) === (name ?? getName(set)))
-    .flatMap((set) => listActiveCas(set));
+  const used = selectVoters(statefulsets, name).flatMap((set) => listActiveCas(set));
   const active = used.filter((ca) => copies.has(ca));
   const { certificates } = active.length > 0 ? await cluster.get(['certificates']) : { certificates: [] };
   const listSecrets = (ca: string) => listIssuedBy(certificates, ca).map(({ spec }) => spec.secretName);
