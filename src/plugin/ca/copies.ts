@@ -55,19 +55,19 @@ export async function save(
   return 0;
 }
 
-const nameSpareCopy = (ca: string, key: string): string => `${ca}.replaced-${key.slice(-16)}`;
-
-/** Keeps a key that is about to be overwritten or deleted, under a name that a restore ignores. */
+/** Keeps a key that is about to be lost, under a name that a restore ignores. Returns the path, or undefined without a key. */
 export function keepSpareCopy(
   { tools }: CaSession,
   directory: string,
   ca: string,
   files: TlsFiles | undefined,
-): void {
+  isDryRun = false,
+): string | undefined {
   const key = identifyKey(files);
-  if (files === undefined || key === undefined || tools.readCopies(directory).has(nameSpareCopy(ca, key)))
-    return;
-  tools.writeCopy(directory, nameSpareCopy(ca, key), files);
+  if (files === undefined || key === undefined) return undefined;
+  const name = `${ca}.replaced-${key.slice(-16)}`;
+  if (!isDryRun && !tools.readCopies(directory).has(name)) tools.writeCopy(directory, name, files);
+  return `${directory}/${name}`;
 }
 
 /** Returns the copies of an ensemble, or of all. A damaged one refuses the whole restore. */
@@ -149,13 +149,9 @@ export async function restore(
   for (const [ca, files] of changed) await tools.apply(createSecret(ca, files), { isDryRun: true });
   if (active.length > 0) await cluster.delete('secrets', active, { isDryRun: true });
   for (const [ca, files] of changed) {
-    const replaced = existing.get(ca);
-    const key = identifyKey(replaced);
-    if (replaced !== undefined && key !== undefined) {
-      const backup = nameSpareCopy(ca, key);
-      if (!dryRun) keepSpareCopy(session, directory, ca, replaced);
-      print(`${ca} has another key, which ${dryRun ? 'would be' : 'is'} kept in ${directory}/${backup}`);
-    }
+    const path = keepSpareCopy(session, directory, ca, existing.get(ca), dryRun);
+    if (path !== undefined)
+      print(`${ca} has another key, which ${dryRun ? 'would be' : 'is'} kept in ${path}`);
     if (!dryRun) await tools.apply(createSecret(ca, files));
     print(`${dryRun ? 'would restore' : 'restored'} ${ca}`);
   }

@@ -335,9 +335,8 @@ async function deleteOtherGenerations(replacement: Replacement, step: number): P
   if (leftovers.length === 0) return;
   // After an installation with stale values, the applications may trust the later generation.
   const later = nameGeneration(name, side, generation + 1).ca;
-  const files = (await readSecrets(session, [later])).get(later);
-  keepSpareCopy(session, flags.saveTo, later, files);
-  if (files !== undefined) session.print(`kept a copy of ${later} in ${flags.saveTo}/${later}.replaced-*`);
+  const path = keepSpareCopy(session, flags.saveTo, later, (await readSecrets(session, [later])).get(later));
+  if (path !== undefined) session.print(`kept a copy of ${later} in ${path}`);
   await announceLoss(session, `Deleting ${leftovers.join(', ')}. You then cannot go back.`, flags);
   await requireReleaseAt(replacement, step);
   // cert-manager would fill a Secret again while its Certificate exists.

@@ -165,7 +165,7 @@ describe('replace', () => {
     const [cluster, later] = [new CaCluster(), new CaCluster().secrets.get('zk-quorum-ca')];
     cluster.deploy('quorumCa.generation=2,stage=done');
     if (later) cluster.secrets.set('zk-quorum-ca-3', later);
-    expect(await cluster.run(MEMBERS)).toEqual(result(0));
+    expect(await cluster.run(MEMBERS)).toEqual(result(0, 'kept a copy of zk-quorum-ca-3'));
     expect(listKeys(readCopies(cluster.directory))).toContain(later?.['tls.key']);
   });
 
